@@ -151,7 +151,7 @@ public final class RedLockAutoConfiguration {
 		QuorumLocks redLockQuorum(ValidatedProperties properties, Masters masters, RedLockListeners listeners,
 				ObjectProvider<QuorumObserver> observer, RedLockShutdown shutdown) {
 			return shutdown.closeLast(new QuorumLocks(masters.nodes(), properties.quorumSettings(), Clocks.system(),
-					masters.timer(), nonBlockingRandom(), masters.executor(), listeners,
+					masters.eventLoop(), nonBlockingRandom(), masters.executor(), listeners,
 					observer.getIfAvailable(() -> QuorumObserver.NONE)));
 		}
 

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -31,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.Masters;
 import io.github.redlock.quorum.time.DaemonThreadFactory;
+import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Timer;
 
@@ -51,6 +53,8 @@ public final class InMemoryMasters implements Masters {
 
 	private final ExecutorService callbacks;
 
+	private final EventLoop eventLoop = new EventLoop(this::runOnTimer, this::schedule);
+
 	private final InMemoryNode node;
 
 	/**
@@ -58,15 +62,14 @@ public final class InMemoryMasters implements Masters {
 	 * @param keyPrefix the prefix of all keys
 	 */
 	public InMemoryMasters(String keyPrefix) {
-		this.timer = new ScheduledThreadPoolExecutor(1, new DaemonThreadFactory("redlock-timer"),
-				new ThreadPoolExecutor.DiscardPolicy());
+		this.timer = new ScheduledThreadPoolExecutor(1, new DaemonThreadFactory("redlock-timer"));
 		this.timer.setRemoveOnCancelPolicy(true);
 		this.timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
 		// unbounded, because a callback may wait for another one; after the shutdown,
 		// callbacks run on the calling thread, because a caller may wait for them
 		this.callbacks = new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS,
 				new SynchronousQueue<>(), new DaemonThreadFactory("redlock-callback"), (task, closed) -> task.run());
-		this.node = new InMemoryNode(keyPrefix, (released) -> schedule(released, Duration.ZERO));
+		this.node = new InMemoryNode(keyPrefix);
 		logger.log(Level.WARNING, "Locks are kept in the memory of this JVM (redlock.mode=local) "
 				+ "and do not exclude other processes. Use this mode for tests only");
 	}
@@ -77,13 +80,28 @@ public final class InMemoryMasters implements Masters {
 	}
 
 	@Override
-	public Timer timer() {
-		return this::schedule;
+	public EventLoop eventLoop() {
+		return this.eventLoop;
+	}
+
+	// after the shutdown on the calling thread, because a caller may wait for the task
+	private void runOnTimer(Runnable task) {
+		try {
+			this.timer.execute(task);
+		}
+		catch (RejectedExecutionException ex) {
+			task.run();
+		}
 	}
 
 	private Timer.Cancellable schedule(Runnable task, Duration delay) {
-		Future<?> scheduled = this.timer.schedule(task, TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
-		return () -> scheduled.cancel(false);
+		try {
+			Future<?> scheduled = this.timer.schedule(task, TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
+			return () -> scheduled.cancel(false);
+		}
+		catch (RejectedExecutionException ex) {
+			return Timer.Cancellable.NONE;
+		}
 	}
 
 	@Override
@@ -95,8 +113,13 @@ public final class InMemoryMasters implements Masters {
 	public void close() {
 		this.node.close();
 		this.timer.shutdown();
-		this.callbacks.shutdown();
+		// an interrupt would drop the last tasks of the event loop
+		boolean interrupted = Thread.interrupted();
 		Futures.awaitEnd(this.timer);
+		if (interrupted) {
+			Thread.currentThread().interrupt();
+		}
+		this.callbacks.shutdown();
 		Futures.awaitEnd(this.callbacks);
 	}
 

@@ -25,7 +25,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
@@ -55,16 +54,12 @@ final class InMemoryNode implements LockNode {
 
 	private final String keyPrefix;
 
-	private final Consumer<Runnable> announcer;
-
 	/**
 	 * Create a node.
 	 * @param keyPrefix the prefix of all keys
-	 * @param announcer runs the callbacks of subscribers on another thread
 	 */
-	InMemoryNode(String keyPrefix, Consumer<Runnable> announcer) {
+	InMemoryNode(String keyPrefix) {
 		this.keyPrefix = keyPrefix;
-		this.announcer = announcer;
 	}
 
 	// based on the monotonic clock: a change of the wall clock must not expire locks
@@ -121,7 +116,7 @@ final class InMemoryNode implements LockNode {
 	// called under the lock
 	private static void publish(String key, String process, int ahead) {
 		subscriptions.getOrDefault(List.of(key, process), Set.of())
-			.forEach((subscription) -> subscription.notify(ahead));
+			.forEach((subscription) -> subscription.free.accept(ahead));
 	}
 
 	@Override
@@ -180,10 +175,6 @@ final class InMemoryNode implements LockNode {
 	}
 
 	private record Subscription(InMemoryNode node, IntConsumer free) {
-
-		private void notify(int ahead) {
-			this.node.announcer.accept(() -> this.free.accept(ahead));
-		}
 
 	}
 

@@ -20,21 +20,29 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.github.redlock.RedLockException;
+import io.github.redlock.quorum.master.AcquireReply;
+import io.github.redlock.quorum.master.AcquireReply.Busy;
+import io.github.redlock.quorum.master.AcquireReply.Granted;
+import io.github.redlock.quorum.master.LockRequest;
+import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.queue.CallerQueues;
 import io.github.redlock.quorum.queue.RetrySchedule;
 import io.github.redlock.quorum.round.Grant;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Replies;
 import io.github.redlock.quorum.round.Round;
+import io.github.redlock.quorum.round.RoundLimiter;
 import io.github.redlock.quorum.round.Verdict;
 import io.github.redlock.quorum.time.Durations;
+import io.github.redlock.quorum.time.Moment;
 import io.github.redlock.quorum.time.Timer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Acquires a lock: runs round after round until one is won or the wait time has elapsed.
+ * One caller, from its request until it leaves the {@link CallerQueues}. Once it is the
+ * first there, it runs round after round until one is won or the wait time has elapsed.
  * {@code requestRound} waits for the {@code RoundLimiter}, {@code beginRound} asks the
  * masters, and {@code roundDecided} ends the acquisition or has {@link RetrySchedule}
  * request the next round.
@@ -57,35 +65,40 @@ final class Acquisition implements CallerQueues.Caller {
 
 	private final Duration lease;
 
-	/**
-	 * Completes before the result, so that the queues are left before the caller learns
-	 * of a failure.
-	 */
-	private final CompletableFuture<HeldLease> outcome = new CompletableFuture<>();
-
-	private final CompletableFuture<HeldLease> result = new CompletableFuture<>();
-
 	private final long start;
-
-	private final CallerQueues.Place place;
 
 	private final QuorumObserver.Acquiring observation;
 
 	private final RetrySchedule retries;
 
-	/** Whether the observation was notified of the outcome. */
-	private final AtomicBoolean observed = new AtomicBoolean();
+	private final CompletableFuture<HeldLease> result = new CompletableFuture<>();
 
-	private final AcquisitionRounds rounds;
+	private Timer.Cancellable queueingTimeout = Timer.Cancellable.NONE;
 
-	/**
-	 * Whether the next caller has inherited the ticket for the queues of the masters.
-	 */
-	private volatile boolean ticketInherited;
+	private @Nullable Round round;
+
+	private int rounds;
+
+	/** How many rounds in a row were lost without a holder or a reservation. */
+	private int backOffAttempts;
+
+	/** The largest fencing token that the masters have reported. */
+	private long largestToken;
+
+	/** The ticket for the queues of the masters, the same in all rounds, or zero. */
+	private long ticket;
 
 	/** Whether the last round failed because there was no quorum. */
-	private volatile boolean withoutQuorum;
+	private boolean withoutQuorum;
 
+	/** Whether the caller no longer waits. It stays in the queues while it holds. */
+	private boolean doneWaiting;
+
+	private boolean succeeded;
+
+	/**
+	 * Create an acquisition, on the thread of its caller.
+	 */
 	Acquisition(AcquisitionContext context, List<String> keys, LockOptions options) {
 		this.context = context;
 		this.quorum = context.quorum();
@@ -93,177 +106,150 @@ final class Acquisition implements CallerQueues.Caller {
 		this.options = options;
 		this.lease = options.leaseAfter(Duration.ZERO);
 		this.start = this.quorum.clocks().nanoTime();
-		this.place = context.callers().place(keys, this);
-		this.rounds = new AcquisitionRounds(context, keys, this.lease, this.place);
-		this.retries = new RetrySchedule(this.quorum, context.announcements(), keys, this::requestRound);
+		this.retries = new RetrySchedule(this.quorum, context.announcements(), keys, () -> orFail(this::requestRound));
 		this.observation = context.observer().acquiring(keys, options);
+		this.result.whenComplete((held, failure) -> {
+			if (this.result.isCancelled()) {
+				this.quorum.loop().execute(() -> fail(failure));
+			}
+		});
 	}
 
 	/**
-	 * Return the future of the lease.
-	 * @return the future, which completes exceptionally if the acquisition fails;
-	 * cancelling it cancels the acquisition
+	 * Return the future of the lease. Any thread may cancel it.
 	 */
 	CompletableFuture<HeldLease> result() {
 		return this.result;
 	}
 
-	LockWaiter waiter() {
-		return this.rounds.waiter(this.options.name(), elapsed());
+	@Override
+	public List<String> keys() {
+		return this.keys;
 	}
 
-	/**
-	 * Enter the queues of the keys, and begin the first round once this acquisition is
-	 * first in all of them.
-	 */
 	void begin() {
-		this.result.whenComplete((held, failure) -> this.outcome.cancel(false));
-		this.outcome.whenComplete((held, failure) -> {
-			if (failure != null) {
-				leaveQueuesAndFail(failure);
-			}
-			else if (!this.result.complete(held)) {
-				held.discard();
-			}
-		});
+		if (!this.doneWaiting) {
+			orFail(this::enterQueues);
+		}
+	}
+
+	// an unexpected failure must reach the caller, who would otherwise wait forever
+	private void orFail(Runnable step) {
 		try {
-			enterQueues();
+			step.run();
 		}
 		catch (RuntimeException | Error ex) {
-			this.outcome.completeExceptionally(ex);
+			if (this.doneWaiting || this.succeeded) {
+				throw ex;
+			}
+			fail(ex);
+			if (this.round != null) {
+				this.round.release();
+			}
 		}
 	}
 
 	private void enterQueues() {
-		if (this.place.enter()) {
+		this.context.callers().enter(this);
+		if (this.context.callers().isFirst(this)) {
 			becameFirst();
 		}
 		else if (this.options.waitFor().isZero()) {
 			queueingTimedOut();
 		}
 		else {
-			Timer.Cancellable timeout = this.quorum.timer().schedule(this::queueingTimedOut, this.options.waitFor());
-			this.outcome.whenComplete((held, failure) -> timeout.cancel());
+			this.queueingTimeout = this.quorum.loop().schedule(this::queueingTimedOut, timeLeft());
 		}
+	}
+
+	private void becameFirst() {
+		boolean pauses = !this.options.waitFor().isZero() && this.context.announcements().hadForeignHolder(this.keys);
+		this.retries.scheduleRound(pauses ? this.quorum.nodeTimeout() : Duration.ZERO);
 	}
 
 	/**
 	 * Give up, unless this caller has become the first, or the first one has found no
-	 * quorum. The masters may have recovered since, so they are asked once.
+	 * quorum. The masters may have recovered since, so they are asked once. After the
+	 * first round, {@code roundDecided} enforces the wait time.
 	 */
 	private void queueingTimedOut() {
-		if (this.rounds.count() > 0) {
+		CallerQueues<Acquisition> callers = this.context.callers();
+		if (this.rounds > 0) {
 			return;
 		}
-		if (this.place.isFirst() || this.place.isAnyAheadWithoutQuorum()) {
-			requestRound();
+		if (callers.isFirst(this) || callers.anyFirst(this, (first) -> first.withoutQuorum)) {
+			this.retries.scheduleRound(Duration.ZERO);
 		}
 		else {
-			this.outcome.completeExceptionally(LockFailures.busy(this.keys, elapsed()));
+			fail(LockFailures.busy(this.keys, elapsed()));
 		}
 	}
 
 	private void requestRound() {
-		try {
-			if (this.retries.claimRound()) {
-				Duration timeout = Durations.max(timeLeft(), this.quorum.callTimeout());
-				this.context.limiter().begin(this.start, this::beginRound, timeout, this::limiterTimedOut);
-			}
-		}
-		catch (RuntimeException | Error ex) {
-			this.outcome.completeExceptionally(ex);
-		}
-	}
-
-	private void limiterTimedOut() {
-		this.outcome
-			.completeExceptionally(LockFailures.notAsked(this.keys, elapsed(), this.context.limiter().waiting()));
+		RoundLimiter limiter = this.quorum.limiter();
+		limiter.begin(this.start, this::beginRound, Durations.max(timeLeft(), this.quorum.callTimeout()),
+				() -> fail(LockFailures.notAsked(this.keys, elapsed(), limiter.waiting())));
 	}
 
 	private CompletionStage<Verdict> beginRound() {
-		if (this.outcome.isDone()) {
-			return CompletableFuture.completedStage(Verdict.NO_QUORUM);
-		}
-		try {
-			this.retries.resetAnnouncements();
-			Round round = this.rounds.next();
-			if (this.outcome.isDone()) {
-				// a cancellation may just have left the masters' queues, and a request
-				// would enter them again
-				round.abandon();
-			}
-			CompletableFuture<Verdict> verdict = round.begin();
-			verdict.thenAccept((decision) -> roundDecided(round, decision)).exceptionally((failure) -> {
-				failAndRelease(round, failure);
-				return null;
+		CompletableFuture<Verdict> verdict = new CompletableFuture<>();
+		if (!this.doneWaiting) {
+			orFail(() -> {
+				this.retries.resetAnnouncements();
+				Round next = nextRound();
+				next.begin().thenAccept((decision) -> {
+					verdict.complete(decision);
+					orFail(() -> roundDecided(next, decision));
+				});
 			});
-			return verdict;
 		}
-		catch (RuntimeException | Error ex) {
-			this.outcome.completeExceptionally(ex);
-			return CompletableFuture.failedStage(ex);
-		}
+		return this.doneWaiting ? CompletableFuture.completedStage(Verdict.NO_QUORUM) : verdict;
 	}
 
-	private void roundDecided(Round round, Verdict verdict) {
-		Replies replies = round.replies();
-		this.context.tickets().observe(replies.largestTicket());
+	// has a new owner, and proposes a token greater than all that masters have reported
+	private Round nextRound() {
+		if (this.round != null) {
+			this.largestToken = Math.max(this.largestToken, this.round.replies().max(AcquireReply::token));
+		}
+		this.ticket = (this.ticket != 0) ? this.ticket : this.context.tickets().next();
+		int tokens = (this.context.callers().successor(this) != null) ? Grant.MAX_BATCH_SIZE : 1;
+		LockRequest request = new LockRequest(this.keys, this.context.newOwner(), this.lease, this.ticket, tokens);
+		Moment now = this.quorum.clocks().now();
+		long time = this.quorum.agreedTime();
+		long proposal = (time != 0) ? Math.max(time, this.largestToken + tokens) : 0;
+		this.rounds++;
+		this.round = new Round(this.quorum, request, now, proposal,
+				this.quorum.settings().maxBackOff(this.backOffAttempts + 1));
+		return this.round;
+	}
+
+	private void roundDecided(Round decided, Verdict verdict) {
+		this.context.tickets().observe(decided.replies().max((reply) -> reply.queue().lastTicket()));
+		if (this.doneWaiting) {
+			return;
+		}
 		if (verdict == Verdict.WON) {
 			this.quorum.acquisitionLogger().succeeded();
 			this.quorum.renewalLogger().succeeded();
-			succeed(Grant.first(round, this.quorum));
-			return;
-		}
-		retryOrGiveUp(round, verdict);
-	}
-
-	private void retryOrGiveUp(Round lost, Verdict verdict) {
-		if (this.outcome.isDone()) {
-			// the masters may have put this process into their queues only now
-			if (verdict.isContended() && !this.ticketInherited) {
-				this.rounds.leaveMasterQueues();
-			}
+			succeed(Grant.first(decided, this.quorum));
 			return;
 		}
 		this.withoutQuorum = verdict.isWithoutQuorum();
-		this.rounds.lost(verdict);
-		Replies replies = lost.replies();
+		this.backOffAttempts = verdict.isHeldOrReserved() ? 0 : this.backOffAttempts + 1;
+		Replies replies = decided.replies();
 		Duration timeLeft = timeLeft();
 		if (timeLeft.compareTo(Duration.ZERO) > 0) {
 			retry(replies, verdict, timeLeft);
 		}
-		else {
-			endOfWaitTime(lost, replies, verdict);
+		else if (verdict.isContended() && replies.mayBePartlyGranted()) {
+			// await the missing replies, and decide again
+			decided.allReplies().thenRun(() -> orFail(() -> roundDecided(decided, verdict)));
 		}
-	}
-
-	/**
-	 * Give up, unless nobody is known to hold the lock. In that case, request it a few
-	 * times, even if the wait time was zero.
-	 */
-	private void endOfWaitTime(Round lost, Replies replies, Verdict verdict) {
-		if (verdict.isContended() && replies.mayBePartlyGranted()) {
-			lost.allReplies().thenRun(() -> retryOrGiveUp(lost, verdict)).exceptionally((failure) -> {
-				failAndRelease(lost, failure);
-				return null;
-			});
-		}
-		else if (isWithoutHolder(verdict, replies) && this.rounds.count() < MIN_ROUNDS_WITHOUT_HOLDER) {
+		else if (isWithoutHolder(verdict, replies) && this.rounds < MIN_ROUNDS_WITHOUT_HOLDER) {
 			retry(replies, verdict, this.quorum.callTimeout());
 		}
 		else {
-			giveUp(lost, verdict);
-		}
-	}
-
-	private void retry(Replies replies, Verdict verdict, Duration timeLeft) {
-		Duration pause = verdict.isHeldOrReserved() ? replies.majorityFreeAfter() : this.rounds.randomBackOff();
-		if (verdict.isContended()) {
-			this.retries.subscribe(replies.hasForeignHolder());
-			this.retries.awaitTurn(Durations.min(pause, timeLeft), replies.grants());
-		}
-		else {
-			this.retries.backOff(Durations.min(pause, timeLeft));
+			giveUp(replies, verdict);
 		}
 	}
 
@@ -272,87 +258,129 @@ final class Acquisition implements CallerQueues.Caller {
 				|| (verdict.isContended() && replies.isPartlyGranted());
 	}
 
-	private void giveUp(Round last, Verdict verdict) {
-		String tried = "after %d ms and %d round%s".formatted(elapsed().toMillis(), this.rounds.count(),
-				(this.rounds.count() == 1) ? "" : "s");
-		RedLockException failure = last.replies().failure(verdict, this.keys, this.lease, tried);
+	private void retry(Replies replies, Verdict verdict, Duration timeLeft) {
+		Duration pause = verdict.isHeldOrReserved() ? replies.majorityFreeAfter() : randomBackOff();
+		if (verdict.isContended()) {
+			this.retries.awaitTurn(Durations.min(pause, timeLeft), replies.masters(Granted.class::isInstance),
+					replies.hasForeignHolder());
+		}
+		else {
+			this.retries.backOff(Durations.min(pause, timeLeft));
+		}
+	}
+
+	private Duration randomBackOff() {
+		Duration longest = this.quorum.settings().maxBackOff(this.backOffAttempts);
+		return Duration.ofNanos(this.context.random().nextLong(longest.toNanos()) + 1);
+	}
+
+	private void giveUp(Replies replies, Verdict verdict) {
+		String tried = "after " + elapsed().toMillis() + " ms and " + this.rounds + " round"
+				+ ((this.rounds == 1) ? "" : "s");
+		RedLockException failure = replies.failure(verdict, this.keys, this.lease, tried);
 		if (verdict.isWithoutQuorum()) {
 			this.quorum.acquisitionLogger().failed("acquisition", String.valueOf(failure.getMessage()));
 		}
-		this.outcome.completeExceptionally(failure);
+		fail(failure);
 	}
 
 	private void succeed(Grant grant) {
-		HeldLease held = new HeldLease(this.context, grant, this.options, this.place);
-		this.withoutQuorum = false;
-		// a cancellation and a simultaneous grant both try to notify it
-		if (!this.observed.getAndSet(true)) {
-			held.observe(this.observation.acquired(held, this.rounds.count()));
-		}
-		this.context.notifier().begun(held);
-		held.begin();
-		if (!this.outcome.complete(held)) {
+		HeldLease held = new HeldLease(this.context, grant, this.options, this);
+		held.begin(this.observation.acquired(held, this.rounds));
+		this.succeeded = true;
+		if (!this.result.complete(held)) {
 			held.discard();
 		}
-		this.retries.end();
+		end();
 	}
 
-	@Override
-	public void becameFirst() {
-		boolean pauses = !this.options.waitFor().isZero() && this.context.announcements().hadForeignHolder(this.keys);
-		this.retries.scheduleRound(pauses ? this.quorum.nodeTimeout() : Duration.ZERO);
-	}
-
-	@Override
-	public boolean isWithoutQuorum() {
-		return this.withoutQuorum;
-	}
-
-	@Override
-	public void takeOver(Grant former) {
+	/**
+	 * End without the lock. If the next caller requests the same keys, it inherits the
+	 * place of this process in the queues of the masters.
+	 */
+	void fail(Throwable failure) {
+		if (this.doneWaiting) {
+			return;
+		}
 		try {
-			Grant next = this.outcome.isDone() ? null : former.next(this.lease, this.options.atLeast(), this.quorum);
-			if (next != null) {
-				succeed(next);
-				return;
-			}
-			// other processes go first
-			former.round().release();
-			becameFirst();
-		}
-		catch (RuntimeException | Error ex) {
-			failAndRelease(former.round(), ex);
-		}
-	}
-
-	void shutDown() {
-		this.outcome.completeExceptionally(LockFailures.shutDown(this.keys));
-	}
-
-	// a lease that the caller has already received is not released
-	private void failAndRelease(Round round, Throwable failure) {
-		this.outcome.completeExceptionally(failure);
-		if (this.outcome.isCompletedExceptionally()) {
-			round.release();
-		}
-	}
-
-	// leave the queues of this process first: the caller may retry immediately
-	private void leaveQueuesAndFail(Throwable failure) {
-		try {
-			this.retries.end();
-			this.rounds.abandon();
+			end();
+			passOnTicket();
 		}
 		finally {
-			this.ticketInherited = this.place.giveUp(this.rounds.ticket());
-			this.result.completeExceptionally(failure);
-			if (!this.observed.getAndSet(true)) {
-				this.observation.failed(failure, this.rounds.count());
-			}
-			if (!this.ticketInherited) {
-				this.rounds.leaveMasterQueues();
+			report(failure);
+			leave();
+		}
+	}
+
+	private void passOnTicket() {
+		Acquisition successor = this.context.callers().successor(this);
+		if (this.ticket != 0 && successor == null) {
+			leaveMasterQueues();
+		}
+		else if (this.ticket != 0 && successor != null && successor.ticket == 0) {
+			// greater, so that a late message of this caller does not remove it
+			successor.ticket = this.ticket + 1;
+		}
+	}
+
+	void report(Throwable failure) {
+		this.observation.failed(failure, this.rounds);
+		this.result.completeExceptionally(failure);
+	}
+
+	private void end() {
+		this.doneWaiting = true;
+		this.withoutQuorum = false;
+		this.retries.end();
+		this.queueingTimeout.cancel();
+		if (this.round != null) {
+			this.round.abandon();
+		}
+	}
+
+	private void leaveMasterQueues() {
+		LockRequest request = new LockRequest(this.keys, this.context.newOwner(), this.lease, this.ticket, 1);
+		for (Master master : this.quorum.masters()) {
+			if (!master.isSuspended()) {
+				master.release(request, 0, false, Master.IGNORED);
 			}
 		}
+	}
+
+	/**
+	 * Leave the queues of this process, and let the next callers ask the masters.
+	 */
+	void leave() {
+		this.context.callers().leave(this).forEach(Acquisition::becameFirst);
+	}
+
+	/**
+	 * Leave the queues of this process, and pass the lock on to the next caller.
+	 * @return {@code false} if there is none, or if it has to ask the masters
+	 */
+	boolean passOn(Grant grant) {
+		Acquisition next = this.context.callers().successor(this);
+		Grant passed = (next == null || next.doneWaiting) ? null
+				: grant.next(next.lease, next.options.atLeast(), this.quorum);
+		if (next == null || passed == null) {
+			return false;
+		}
+		this.context.callers().leave(this);
+		next.orFail(() -> next.succeed(passed));
+		return next.succeeded;
+	}
+
+	/**
+	 * Describe this caller, or return {@code null} if it no longer waits.
+	 */
+	@Nullable LockWaiter waiter() {
+		Replies replies = (this.round != null) ? this.round.replies() : null;
+		Busy holder = (replies != null) ? replies.holder() : null;
+		LockWaiter waiter = (replies == null || holder == null)
+				? new LockWaiter(this.options.name(), this.keys, elapsed(), null, null, null)
+				: new LockWaiter(this.options.name(), this.keys, elapsed(), holder.instance(), holder.remaining(),
+						replies.ahead());
+		return this.doneWaiting ? null : waiter;
 	}
 
 	private Duration timeLeft() {

@@ -16,15 +16,14 @@
 
 package io.github.redlock.quorum;
 
+import java.nio.ByteBuffer;
 import java.util.HexFormat;
-import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
 import io.github.redlock.quorum.queue.Announcements;
 import io.github.redlock.quorum.queue.CallerQueues;
 import io.github.redlock.quorum.queue.Tickets;
 import io.github.redlock.quorum.round.Quorum;
-import io.github.redlock.quorum.round.RoundLimiter;
 
 /**
  * What all acquisitions of this process share.
@@ -33,25 +32,32 @@ import io.github.redlock.quorum.round.RoundLimiter;
  * @param callers the queues of callers in this process
  * @param tickets issues the tickets for the queues of the masters
  * @param announcements receives the announcements that this process is next
- * @param limiter limits the concurrent rounds
- * @param process the digits with which all owners of this process begin, its name in the
- * queues of the masters
+ * @param process the name of this process in the queues of the masters
  * @param random the source of randomness
- * @param callbacks runs the callbacks of returned futures
  * @param notifier is notified when leases begin and end
  * @param observer measures acquisitions
  */
-record AcquisitionContext(Quorum quorum, CallerQueues callers, Tickets tickets, Announcements announcements,
-		RoundLimiter limiter, String process, RandomGenerator random, Executor callbacks, LeaseNotifier notifier,
+record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tickets tickets,
+		Announcements announcements, String process, RandomGenerator random, LeaseNotifier notifier,
 		QuorumObserver observer) {
 
-	static AcquisitionContext of(Quorum quorum, RandomGenerator random, Executor callbacks, LeaseNotifier notifier,
+	static AcquisitionContext of(Quorum quorum, RandomGenerator random, LeaseNotifier notifier,
 			QuorumObserver observer) {
 		String process = HexFormat.of().toHexDigits(random.nextInt());
-		return new AcquisitionContext(quorum, new CallerQueues(), new Tickets(quorum.clocks()),
-				new Announcements(quorum, process),
-				new RoundLimiter(quorum.nodeTimeout(), quorum.clocks(), quorum.timer()), process, random, callbacks,
-				notifier, observer);
+		return new AcquisitionContext(quorum, new CallerQueues<>(), new Tickets(quorum.clocks()),
+				new Announcements(quorum, process), process, random, notifier, observer);
+	}
+
+	/**
+	 * Create an owner. Its 128 bits begin with the 32 bits of this process. The others
+	 * are random, and also depend on the time: copies of a running process, for instance
+	 * from a snapshot of its virtual machine, have the same random numbers.
+	 */
+	String newOwner() {
+		ByteBuffer bits = ByteBuffer.allocate(Long.BYTES + Integer.BYTES);
+		this.random.nextBytes(bits.array());
+		bits.putLong(0, bits.getLong(0) ^ this.quorum.clocks().nanoTime());
+		return this.process + HexFormat.of().formatHex(bits.array());
 	}
 
 }

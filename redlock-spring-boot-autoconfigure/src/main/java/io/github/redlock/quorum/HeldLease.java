@@ -24,17 +24,20 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import io.github.redlock.Lease;
 import io.github.redlock.LeaseLostException;
 import io.github.redlock.RedLockException;
-import io.github.redlock.quorum.queue.CallerQueues;
 import io.github.redlock.quorum.round.Grant;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Round;
+import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Moment;
+import io.github.redlock.quorum.time.Timer;
 import io.github.redlock.quorum.time.Validity;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A lease that this process holds, from a won {@link Round} until it is closed or lost.
+ * Thread-safe, since it belongs to the caller: neither {@link #isValid()} nor the report
+ * of a loss depends on the event loop. Its {@link LeaseKeeper} talks to the masters.
  */
 final class HeldLease implements Lease {
 
@@ -42,10 +45,7 @@ final class HeldLease implements Lease {
 
 		HELD,
 
-		/**
-		 * Closed while valid: the lock was passed on, released, or is renewed for
-		 * {@code atLeast}.
-		 */
+		/** Closed while it was valid. */
 		CLOSED,
 
 		/**
@@ -57,67 +57,53 @@ final class HeldLease implements Lease {
 
 	}
 
-	private final AcquisitionContext context;
+	/** Limits how late a step of the clock or a suspended machine is noticed. */
+	private static final Duration MAX_CHECK_DELAY = Duration.ofSeconds(1);
 
 	private final Quorum quorum;
 
+	private final LeaseNotifier notifier;
+
 	private final Grant grant;
 
-	private final LockOptions options;
-
-	private final CallerQueues.Place place;
-
-	private final Renewal renewal;
-
-	private final Release release;
-
-	private volatile QuorumObserver.Holding observation = QuorumObserver.Holding.NONE;
-
-	private volatile State state = State.HELD;
-
-	private final Expiry expiry;
-
-	// guarded by this
-	private boolean shutDown;
-
-	// writes guarded by this
-	private volatile boolean delivered;
-
-	private volatile boolean notifiesListeners;
-
-	private volatile boolean discarded;
+	private final LeaseKeeper keeper;
 
 	private final List<Runnable> lossActions = new CopyOnWriteArrayList<>();
 
 	/** Completes when the callbacks for a loss have run, or when this lease is closed. */
 	private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
-	HeldLease(AcquisitionContext context, Grant grant, LockOptions options, CallerQueues.Place place) {
-		this.context = context;
+	private volatile QuorumObserver.Holding observation = QuorumObserver.Holding.NONE;
+
+	// the writes of this and all further fields are guarded by this
+	private volatile State state = State.HELD;
+
+	private volatile LockOptions options;
+
+	private volatile Validity validity;
+
+	private volatile boolean delivered;
+
+	private volatile boolean reported;
+
+	private volatile boolean shutDown;
+
+	private Timer.Cancellable nextCheck = Timer.Cancellable.NONE;
+
+	HeldLease(AcquisitionContext context, Grant grant, LockOptions options, Acquisition caller) {
 		this.quorum = context.quorum();
+		this.notifier = context.notifier();
 		this.grant = grant;
 		this.options = options;
-		this.place = place;
-		this.expiry = new Expiry(this.quorum, grant.validity(), this::checkExpiry);
-		this.renewal = new Renewal(this.quorum, grant, options, this);
-		this.release = new Release(this.quorum, grant, place, this.renewal);
+		this.validity = grant.validity();
+		this.keeper = new LeaseKeeper(this.quorum, grant, this, caller);
 	}
 
-	void observe(QuorumObserver.Holding observation) {
+	void begin(QuorumObserver.Holding observation) {
 		this.observation = observation;
-	}
-
-	/**
-	 * Start the expiry timer and, if the options request it, the renewal.
-	 */
-	void begin() {
-		synchronized (this) {
-			this.expiry.schedule();
-		}
-		this.renewal.repairRefusals();
-		if (this.options.renew()) {
-			this.renewal.begin();
-		}
+		this.notifier.begun(this);
+		trustFor(this.validity);
+		this.keeper.begin();
 	}
 
 	/**
@@ -126,8 +112,8 @@ final class HeldLease implements Lease {
 	 * @return {@code false} if it has already ended
 	 */
 	synchronized boolean deliver(boolean reported) {
-		this.notifiesListeners = reported;
-		this.delivered = (this.state == State.HELD && !this.shutDown);
+		this.delivered = isValid() && !this.shutDown;
+		this.reported = this.delivered && reported;
 		return this.delivered;
 	}
 
@@ -135,30 +121,8 @@ final class HeldLease implements Lease {
 		return this.delivered;
 	}
 
-	/**
-	 * Return whether listeners are notified of the acquisition and release of this lease.
-	 * @return {@code false} if no caller has received it, or if a listener requested it
-	 */
 	boolean isReported() {
-		return this.delivered && this.notifiesListeners;
-	}
-
-	/**
-	 * End this lease because the application is shutting down. If a caller has received
-	 * it, the masters keep the lock until it expires, since the caller may still be
-	 * working. Otherwise, the lock is released immediately.
-	 */
-	void shutDown() {
-		synchronized (this) {
-			this.shutDown = true;
-		}
-		if (this.delivered) {
-			this.release.skipAfterLoss();
-			lose();
-		}
-		else {
-			beginClose();
-		}
+		return this.reported;
 	}
 
 	@Override
@@ -171,29 +135,42 @@ final class HeldLease implements Lease {
 		return this.options.name();
 	}
 
-	/**
-	 * Return how long this lease has been held.
-	 * @return the time since its round began, or since the previous caller passed it on
-	 */
-	Duration age() {
-		return this.grant.start().until(this.quorum.clocks().now());
-	}
-
 	@Override
 	public long token() {
 		return this.grant.token();
 	}
 
-	// synchronized, so that no concurrent renewal extends a lease that was found to have
-	// expired
+	// successive leases of this process may share it
+	Round round() {
+		return this.grant.round();
+	}
+
+	LockOptions options() {
+		return this.options;
+	}
+
+	/**
+	 * Return the time since the round began, or since the lock was passed on.
+	 */
+	Duration age() {
+		return this.grant.start().until(this.quorum.clocks().now());
+	}
+
+	// unlike the age, it never runs ahead
+	Duration heldByMonotonicClock() {
+		return Duration.ofNanos(this.quorum.clocks().nanoTime() - this.grant.start().nanos());
+	}
+
+	// synchronized, so that no renewal extends a lease that was found to have expired
 	@Override
 	public synchronized Duration remaining() {
-		return (this.state == State.HELD) ? this.expiry.remaining() : Duration.ZERO;
+		return (this.state != State.HELD) ? Duration.ZERO
+				: Durations.max(Duration.ZERO, this.validity.remainingAt(this.quorum.clocks().now()));
 	}
 
 	@Override
 	public boolean isValid() {
-		return remaining().compareTo(Duration.ZERO) > 0;
+		return !remaining().isZero();
 	}
 
 	@Override
@@ -203,22 +180,28 @@ final class HeldLease implements Lease {
 
 	@Override
 	public void renew(Duration lease) {
-		this.renewal.setLease(lease);
+		synchronized (this) {
+			this.options = this.options.withLease(lease).requireWithin(this.quorum.settings().maxLease());
+		}
 		renew();
 	}
 
 	@Override
 	public void holdBetween(Duration atLeast, Duration atMost) {
-		this.renewal.holdBetween(atLeast, atMost);
 		synchronized (this) {
-			this.expiry.limit(atMost);
+			// the first call only validates; the age is read last, so it is not smaller
+			this.options = this.options.withHold(atLeast, atMost)
+				.withHold(heldByMonotonicClock().plus(atLeast), age().plus(atMost));
+			if (remaining().compareTo(atMost) > 0) {
+				trustFor(new Validity(this.quorum.clocks().now(), atMost));
+			}
 		}
 		renew();
 	}
 
 	@Override
 	public void renew() {
-		CompletableFuture<Boolean> renewed = this.renewal.renewNow();
+		CompletableFuture<Boolean> renewed = this.quorum.loop().submit(this.keeper::renew);
 		Futures.awaitQuietly(renewed, this.quorum.callTimeout());
 		if (!isValid()) {
 			throw lostException();
@@ -229,6 +212,91 @@ final class HeldLease implements Lease {
 		if (!renewed.getNow(false)) {
 			throw LockFailures.notRenewed(this, this.quorum);
 		}
+	}
+
+	/**
+	 * Return how long the holder may trust a renewed lease, at most until
+	 * {@code maxHold}.
+	 * @return the validity from when it was asked for; not positive if nothing is left
+	 */
+	Duration validityOf(Duration requested, Moment asked) {
+		Duration maxHold = this.options.maxHold();
+		// again, because the request was only limited by the monotonic clock
+		return this.quorum.validityOf((maxHold != null)
+				? Durations.min(requested, maxHold.minus(this.grant.start().until(asked))) : requested);
+	}
+
+	/**
+	 * Extend the validity after a renewal, unless it lasts longer or has ended.
+	 */
+	void extendValidity(Moment asked, Duration requested) {
+		synchronized (this) {
+			Validity extended = new Validity(asked, validityOf(requested, asked));
+			Moment now = this.quorum.clocks().now();
+			if (isValid() && extended.remainingAt(now).compareTo(this.validity.remainingAt(now)) > 0) {
+				trustFor(extended);
+			}
+		}
+		loseIfExpired();
+	}
+
+	void recordRenewal(boolean succeeded) {
+		if (this.state == State.HELD) {
+			this.observation.renewed(succeeded);
+		}
+	}
+
+	private synchronized void trustFor(Validity validity) {
+		this.validity = validity;
+		Timer.Cancellable former = this.nextCheck;
+		this.nextCheck = this.quorum.loop()
+			.independentTimer()
+			.schedule(this::checkExpiry, Durations.min(remaining(), MAX_CHECK_DELAY));
+		former.cancel();
+	}
+
+	private void checkExpiry() {
+		synchronized (this) {
+			if (isValid()) {
+				trustFor(this.validity);
+			}
+			else if (this.state != State.HELD) {
+				return;
+			}
+		}
+		if (isValid()) {
+			this.quorum.loop().execute(() -> this.keeper.warnIfLate(remaining()));
+			return;
+		}
+		lose();
+		// if the maximum was shortened, the masters would keep the lock for longer
+		if (this.state == State.LOST && this.keeper.hasReachedMaxHold()) {
+			beginClose();
+		}
+	}
+
+	/**
+	 * Mark this lease as lost and report the loss, unless it has already ended.
+	 */
+	void lose() {
+		if (end(State.LOST)) {
+			this.quorum.loop().execute(this.keeper::lost);
+			this.notifier.lost(this, this.lossActions).thenRun(() -> this.ended.complete(null));
+			this.observation.ended(true);
+		}
+	}
+
+	void loseIfExpired() {
+		if (!isValid()) {
+			lose();
+		}
+	}
+
+	private synchronized boolean end(State end) {
+		boolean held = (this.state == State.HELD);
+		this.state = held ? end : this.state;
+		this.nextCheck.cancel();
+		return held;
 	}
 
 	@Override
@@ -257,133 +325,65 @@ final class HeldLease implements Lease {
 	@Override
 	public CompletableFuture<Void> closeAsync() {
 		CompletableFuture<Void> closed = beginClose();
-		// callbacks of the caller must not block the engine's threads
-		return closed.isDone() ? closed : Futures.continuedOn(closed, this.context.callbacks());
+		// callbacks of the caller must not block the event loop
+		return closed.isDone() ? closed : Futures.continuedOn(closed, this.notifier.callbacks());
 	}
 
 	/**
-	 * Release the lock of an unused lease immediately, even before
-	 * {@link LockOptions#atLeast()}.
+	 * Release the lock of an unused lease without waiting for {@code atLeast}.
 	 */
 	void discard() {
-		this.discarded = true;
-		beginClose();
+		beginClose(false);
 	}
 
-	/**
-	 * Release the lock without blocking, or pass it on to the next caller in this
-	 * process.
-	 * @return a future that completes, on a thread of the engine, once a majority has
-	 * confirmed or can no longer do so; it is already complete if the lock was passed on
-	 */
 	CompletableFuture<Void> beginClose() {
-		if (!isValid()) {
-			lose();
-		}
-		boolean lost;
-		Validity last;
-		synchronized (this) {
-			if (this.state == State.CLOSED) {
-				return Futures.done();
-			}
-			last = this.expiry.validity();
-			lost = (this.state == State.LOST);
-			if (!lost) {
-				this.state = State.CLOSED;
-				this.expiry.cancel();
-			}
-		}
-		if (lost) {
-			return this.release.releaseAfterLoss(wasUsed());
+		return beginClose(this.delivered);
+	}
+
+	private CompletableFuture<Void> beginClose(boolean used) {
+		loseIfExpired();
+		Duration minimum = used ? this.options.atLeast().minus(heldByMonotonicClock()) : Duration.ZERO;
+		if (!end(State.CLOSED)) {
+			boolean releases = (this.state == State.LOST && !(this.shutDown && this.delivered));
+			return releases ? this.quorum.loop().submit(() -> this.keeper.release(null, minimum)) : Futures.done();
 		}
 		try {
-			return this.release.releaseOrPassOn(wasUsed(), last);
+			return this.quorum.loop().submit(() -> this.keeper.release(this.validity, minimum));
 		}
 		finally {
 			this.ended.complete(null);
 			this.observation.ended(false);
-			this.context.notifier().released(this);
+			this.notifier.released(this);
 		}
 	}
 
-	private boolean wasUsed() {
-		return this.delivered && !this.discarded;
-	}
-
-	// successive leases of this process may share it
-	Round round() {
-		return this.grant.round();
-	}
-
-	LeaseLostException lostException() {
-		return (this.state == State.CLOSED) ? LockFailures.released(keys()) : LockFailures.lost(keys(), age());
+	/**
+	 * End this lease because the application is shutting down. If a caller has received
+	 * it, the masters keep the lock until it expires, since the caller may still be
+	 * working. Otherwise, the lock is released immediately.
+	 */
+	void shutDown() {
+		synchronized (this) {
+			this.shutDown = true;
+		}
+		if (this.delivered) {
+			lose();
+		}
+		else {
+			discard();
+		}
 	}
 
 	/**
-	 * Return when this lease has ended.
-	 * @return a future that completes when it is closed, or when the callbacks for its
-	 * loss have run
+	 * Return a future that completes when this lease is closed, or when the callbacks for
+	 * its loss have run.
 	 */
 	CompletableFuture<?> ended() {
 		return this.ended;
 	}
 
-	void recordRenewal(boolean succeeded) {
-		if (this.state == State.HELD) {
-			this.observation.renewed(succeeded);
-		}
-	}
-
-	/**
-	 * Extend the validity after a renewal, unless the lease has ended in the meantime.
-	 * @param asked when the masters were asked
-	 * @param lease the confirmed lease
-	 */
-	void extendValidity(Moment asked, Duration lease) {
-		synchronized (this) {
-			if (isValid()) {
-				this.expiry.extend(new Validity(asked, this.renewal.validityOf(lease, asked)));
-				return;
-			}
-		}
-		lose();
-	}
-
-	/**
-	 * Mark this lease as lost and report the loss, unless it has already ended.
-	 */
-	void lose() {
-		synchronized (this) {
-			if (this.state != State.HELD) {
-				return;
-			}
-			this.state = State.LOST;
-			this.renewal.stop();
-			this.expiry.cancel();
-		}
-		this.place.leave();
-		this.context.notifier().lost(this, this.lossActions).thenRun(() -> this.ended.complete(null));
-		this.observation.ended(true);
-	}
-
-	private void checkExpiry() {
-		boolean valid;
-		synchronized (this) {
-			valid = isValid();
-			if (valid) {
-				this.expiry.schedule();
-			}
-		}
-		if (valid) {
-			this.renewal.warnIfLate(remaining());
-		}
-		else {
-			lose();
-			if (this.state == State.LOST && this.renewal.hasReachedMaxHold()) {
-				// the masters may keep the lock for longer if the maximum was shortened
-				this.release.releaseAfterLoss(wasUsed());
-			}
-		}
+	LeaseLostException lostException() {
+		return (this.state == State.CLOSED) ? LockFailures.released(keys()) : LockFailures.lost(keys(), age());
 	}
 
 	@Override

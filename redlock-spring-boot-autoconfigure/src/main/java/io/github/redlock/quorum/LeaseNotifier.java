@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the held leases, and notifies the listeners. Callbacks for a lost lease run as
- * separate tasks: a thread of the engine detects the loss, and must not block.
+ * separate tasks: the event loop or the timer detects the loss, and must not block.
  */
 final class LeaseNotifier {
 
@@ -42,31 +43,34 @@ final class LeaseNotifier {
 	/** Set while the current thread notifies listeners. */
 	private static final ThreadLocal<@Nullable Boolean> notifying = new ThreadLocal<>();
 
-	private final Set<HeldLease> held;
+	private final Set<HeldLease> held = ConcurrentHashMap.newKeySet();
 
 	private final Executor callbacks;
 
 	private final Iterable<? extends RedLockListener> listeners;
 
-	/**
-	 * Create a notifier.
-	 * @param held the held leases, to be updated
-	 * @param callbacks runs the callbacks for lost leases
-	 * @param listeners the listeners to notify, iterated anew for each event
-	 */
-	LeaseNotifier(Set<HeldLease> held, Executor callbacks, Iterable<? extends RedLockListener> listeners) {
-		this.held = held;
+	private volatile boolean shutDown;
+
+	LeaseNotifier(Executor callbacks, Iterable<? extends RedLockListener> listeners) {
 		this.callbacks = callbacks;
 		this.listeners = listeners;
 	}
 
+	Set<HeldLease> held() {
+		return this.held;
+	}
+
+	Executor callbacks() {
+		return this.callbacks;
+	}
+
 	/**
-	 * Deliver a lease to its caller, and notify the listeners on the caller's thread.
+	 * Deliver a lease to its caller, and notify the listeners on the current thread.
 	 * @param reported whether to notify them
 	 * @return {@code false} if the lease has already ended and was therefore released
 	 */
 	boolean deliver(HeldLease lease, boolean reported) {
-		boolean delivered = lease.isValid() && lease.deliver(reported);
+		boolean delivered = lease.deliver(reported);
 		if (delivered && reported) {
 			// a listener that requests the same lock must not wait for its own thread
 			try (LeaseScope scope = LeaseScope.open(lease)) {
@@ -91,6 +95,17 @@ final class LeaseNotifier {
 	 */
 	void begun(HeldLease lease) {
 		this.held.add(lease);
+		if (this.shutDown) {
+			lease.shutDown();
+		}
+	}
+
+	/**
+	 * End all leases, including those that begin later.
+	 */
+	void shutDown() {
+		this.shutDown = true;
+		this.held.forEach(HeldLease::shutDown);
 	}
 
 	/**

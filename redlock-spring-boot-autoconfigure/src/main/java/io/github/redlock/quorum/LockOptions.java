@@ -97,12 +97,13 @@ public record LockOptions(Duration lease, Duration waitFor, boolean renew, Durat
 		return new LockOptions(this.lease, this.waitFor, this.renew, this.atLeast, this.maxHold, name);
 	}
 
-	void requireWithin(Duration maxLease) {
+	LockOptions requireWithin(Duration maxLease) {
 		if (this.lease.compareTo(maxLease) > 0) {
 			throw new IllegalArgumentException(
 					"'lease' of %s is longer than the maximum lease of %s; ".formatted(this.lease, maxLease)
 							+ "shorten it, or raise the property 'redlock.max-lease' in all applications");
 		}
+		return this;
 	}
 
 	private static void requireValidity(String name, Duration value) {

@@ -16,17 +16,16 @@
 
 package io.github.redlock.quorum;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Collection;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 import io.github.redlock.Lease;
@@ -39,15 +38,14 @@ import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.LockScan;
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.master.MasterStatus;
-import io.github.redlock.quorum.round.LockInspection;
-import io.github.redlock.quorum.round.MasterHealthCheck;
+import io.github.redlock.quorum.round.Inspection;
 import io.github.redlock.quorum.round.MasterWatch;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.QuorumCall;
 import io.github.redlock.quorum.round.QuorumSettings;
 import io.github.redlock.quorum.time.Clocks;
+import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Futures;
-import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,19 +56,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QuorumLocks implements AutoCloseable {
 
+	/** Limits how long the start of an application waits for new masters. */
+	private static final Duration ADMISSION_TIMEOUT = Duration.ofSeconds(3);
+
 	private final Quorum quorum;
 
+	private final EventLoop loop;
+
 	private final Executor callbacks;
-
-	private final Set<HeldLease> held = ConcurrentHashMap.newKeySet();
-
-	private final Set<Acquisition> waiting = ConcurrentHashMap.newKeySet();
-
-	private final MasterWatch watch;
 
 	private final LeaseNotifier notifier;
 
 	private final AcquisitionContext context;
+
+	private final MasterWatch watch;
 
 	private volatile boolean closed;
 
@@ -82,25 +81,21 @@ public final class QuorumLocks implements AutoCloseable {
 	 * @param listeners the listeners to notify, iterated anew for each event
 	 * @throws IllegalArgumentException if there is no master
 	 */
-	public QuorumLocks(Collection<? extends LockNode> nodes, QuorumSettings settings, Clocks clocks, Timer timer,
+	public QuorumLocks(List<? extends LockNode> nodes, QuorumSettings settings, Clocks clocks, EventLoop loop,
 			RandomGenerator random, Executor callbacks, Iterable<? extends RedLockListener> listeners,
 			QuorumObserver observer) {
-		this(new Quorum(Master.ofAll(nodes, settings.nodeTimeout(), clocks, timer, observer), settings, clocks, timer),
-				random, callbacks, listeners, observer);
+		this(Quorum.of(nodes, settings, clocks, loop, observer), random, callbacks, listeners, observer);
 	}
 
 	QuorumLocks(Quorum quorum, RandomGenerator random, Executor callbacks,
 			Iterable<? extends RedLockListener> listeners, QuorumObserver observer) {
 		this.quorum = quorum;
+		this.loop = quorum.loop();
 		this.callbacks = callbacks;
-		this.notifier = new LeaseNotifier(this.held, callbacks, listeners);
-		this.context = AcquisitionContext.of(quorum, random, callbacks, this.notifier, observer);
-		quorum.masters().forEach((master) -> {
-			master.setOverloaded(this::isOverloaded);
-			master.setAgreedTime(quorum::agreedTime);
-		});
+		this.notifier = new LeaseNotifier(callbacks, listeners);
+		this.context = AcquisitionContext.of(quorum, random, this.notifier, observer);
 		this.watch = new MasterWatch(quorum);
-		this.watch.begin();
+		this.loop.execute(this.watch::begin);
 	}
 
 	/**
@@ -110,7 +105,7 @@ public final class QuorumLocks implements AutoCloseable {
 	 * admitted after a second
 	 */
 	public void awaitInstallation(boolean neverUsed) {
-		this.watch.awaitInstallation(neverUsed);
+		Futures.awaitQuietly(this.loop.submit(() -> this.watch.installed(neverUsed)), ADMISSION_TIMEOUT);
 	}
 
 	/**
@@ -175,7 +170,7 @@ public final class QuorumLocks implements AutoCloseable {
 	 * {@link QuorumUnavailableException} if too few masters answer.
 	 */
 	public CompletableFuture<@Nullable LockHolder> inspect(String key) {
-		return new LockInspection(this.quorum, List.of(key)).holder()
+		return this.loop.submit(() -> new Inspection(this.quorum).holder(List.of(key)))
 			.thenApplyAsync((holder) -> (holder != null) ? describe(key, holder) : null, this.callbacks);
 	}
 
@@ -210,14 +205,15 @@ public final class QuorumLocks implements AutoCloseable {
 	 * the node timeout, never exceptionally
 	 */
 	public CompletableFuture<List<MasterStatus>> checkMasters() {
-		return Futures.continuedOn(new MasterHealthCheck(this.quorum).begin(), this.callbacks);
+		return Futures.continuedOn(this.loop.submit(new Inspection(this.quorum)::statuses), this.callbacks);
 	}
 
 	/**
 	 * Return the locks that this process holds, in no particular order.
 	 */
 	public List<HeldLock> held() {
-		return this.held.stream()
+		return this.notifier.held()
+			.stream()
 			.map((lease) -> new HeldLock(lease.name(), lease.keys(), lease.age(), lease.remaining(), lease.token()))
 			.toList();
 	}
@@ -226,7 +222,10 @@ public final class QuorumLocks implements AutoCloseable {
 	 * Return the callers in this process that wait for a lock, in no particular order.
 	 */
 	public List<LockWaiter> waiting() {
-		return this.waiting.stream().map(Acquisition::waiter).toList();
+		return CompletableFuture
+			.supplyAsync(() -> this.context.callers().all().map(Acquisition::waiter).filter(Objects::nonNull).toList(),
+					this.loop::executeForNewCaller)
+			.join();
 	}
 
 	/**
@@ -238,11 +237,15 @@ public final class QuorumLocks implements AutoCloseable {
 	 * @return a future of the number of masters that had the lock
 	 */
 	public CompletableFuture<Integer> breakLock(String key) {
-		List<HeldLease> broken = this.held.stream().filter((lease) -> lease.keys().contains(key)).toList();
-		QuorumCall call = QuorumCall.ask(this.quorum, (index) -> this.quorum.master(index).breakLock(key));
+		List<HeldLease> broken = this.notifier.held().stream().filter((lease) -> lease.keys().contains(key)).toList();
+		CompletableFuture<Integer> call = askAll((master, answer) -> master.breakLock(key, answer));
 		// after the request, since their holders release their locks at once
 		broken.forEach(HeldLease::lose);
-		return call.allAnswered().thenApplyAsync(QuorumCall::yes, this.callbacks);
+		return Futures.continuedOn(call, this.callbacks);
+	}
+
+	private CompletableFuture<Integer> askAll(BiConsumer<Master, Consumer<@Nullable Boolean>> question) {
+		return this.loop.submit(() -> new QuorumCall(this.quorum, question).allAnswered().thenApply(QuorumCall::yes));
 	}
 
 	public int majority() {
@@ -273,25 +276,27 @@ public final class QuorumLocks implements AutoCloseable {
 	private CompletableFuture<HeldLease> begin(List<String> keys, LockOptions options) {
 		options.requireWithin(this.quorum.settings().maxLease());
 		Acquisition acquisition = new Acquisition(this.context, keys, options);
-		this.waiting.add(acquisition);
-		CompletableFuture<HeldLease> result = acquisition.result();
-		result.whenComplete((lease, failure) -> this.waiting.remove(acquisition));
 		if (this.closed) {
-			acquisition.shutDown();
+			// not on the event loop, which may have ended
+			acquisition.report(LockFailures.shutDown(keys));
 		}
-		acquisition.begin();
-		return result;
+		else {
+			this.loop.executeForNewCaller(() -> {
+				if (this.closed) {
+					shutDown(acquisition);
+				}
+				acquisition.begin();
+			});
+		}
+		return acquisition.result();
+	}
+
+	private static void shutDown(Acquisition acquisition) {
+		acquisition.fail(LockFailures.shutDown(acquisition.keys()));
 	}
 
 	boolean holds(Lease lease) {
-		return lease instanceof HeldLease own && this.held.contains(own) && own.isValid();
-	}
-
-	/**
-	 * Return whether this process requests more locks than the masters can grant.
-	 */
-	boolean isOverloaded() {
-		return this.context.limiter().waiting() > 0;
+		return lease instanceof HeldLease own && this.notifier.held().contains(own) && own.isValid();
 	}
 
 	QuorumSettings settings() {
@@ -305,7 +310,7 @@ public final class QuorumLocks implements AutoCloseable {
 	void awaitLossCallbacks(List<HeldLease> leases) {
 		List<HeldLease> lost = leases.stream().filter((each) -> !each.isValid()).toList();
 		lost.forEach(HeldLease::lose);
-		awaitAll(lost, HeldLease::ended);
+		awaitEnd(lost);
 	}
 
 	/**
@@ -316,28 +321,29 @@ public final class QuorumLocks implements AutoCloseable {
 	@Override
 	public void close() {
 		this.closed = true;
-		this.watch.close();
-		this.waiting.forEach(Acquisition::shutDown);
 		// an interrupted thread would not wait, and the releases would be lost
 		boolean interrupted = Thread.interrupted();
-		awaitAll(this.held.stream().filter(HeldLease::isDelivered).toList(), HeldLease::ended);
-		this.held.forEach(HeldLease::shutDown);
-		this.quorum.masters().forEach(Master::sendWithoutLimit);
-		// masters answer in order: after the ping, all earlier requests have been
-		// executed, and a reply may have revealed a new master
-		awaitAll(this.quorum.masters(), Master::awaitEarlierRequests);
-		awaitAll(this.quorum.masters(), (master) -> master.votingRight().quarantineIfScheduled());
-		this.quorum.masters().forEach(Master::close);
+		await(CompletableFuture.runAsync(() -> {
+			this.watch.close();
+			this.context.callers().all().toList().forEach(QuorumLocks::shutDown);
+		}, this.loop));
+		awaitEnd(this.notifier.held().stream().filter(HeldLease::isDelivered).toList());
+		this.notifier.shutDown();
+		await(askAll(Master::drain));
+		// one of the last replies may have revealed a new master
+		await(askAll((master, answer) -> master.votingRight().quarantineIfScheduled(answer)));
+		this.loop.execute(() -> this.quorum.masters().forEach(Master::close));
 		if (interrupted) {
 			Thread.currentThread().interrupt();
 		}
 	}
 
-	private <T> void awaitAll(Collection<T> items, Function<T, CompletionStage<?>> end) {
-		CompletableFuture<?>[] ends = items.stream()
-			.map((item) -> end.apply(item).toCompletableFuture().handle((result, failure) -> null))
-			.toArray(CompletableFuture[]::new);
-		Futures.awaitQuietly(CompletableFuture.allOf(ends), this.quorum.callTimeout());
+	private void awaitEnd(List<HeldLease> leases) {
+		await(CompletableFuture.allOf(leases.stream().map(HeldLease::ended).toArray(CompletableFuture[]::new)));
+	}
+
+	private void await(CompletableFuture<?> future) {
+		Futures.awaitQuietly(future, this.quorum.callTimeout());
 	}
 
 }

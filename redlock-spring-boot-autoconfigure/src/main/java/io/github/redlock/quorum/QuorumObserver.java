@@ -22,8 +22,8 @@ import io.github.redlock.Lease;
 import io.github.redlock.quorum.master.MasterObserver;
 
 /**
- * Measures acquisitions, leases and the response of the masters. It is called on the
- * engine's threads, so it must return quickly and must not throw.
+ * Measures acquisitions, leases and the response of the masters. It is mostly called on
+ * the event loop, so it must return quickly and must not throw.
  *
  * @since 0.1.0
  */

@@ -119,8 +119,8 @@ public final class QuorumRedLockClient implements RedLockClient {
 
 		@Override
 		public LockSpec lease(Duration lease) {
-			this.options = this.options.withLease(notNull(lease, "lease"));
-			this.options.requireWithin(QuorumRedLockClient.this.locks.settings().maxLease());
+			this.options = this.options.withLease(notNull(lease, "lease"))
+				.requireWithin(QuorumRedLockClient.this.locks.settings().maxLease());
 			return this;
 		}
 

@@ -16,8 +16,8 @@
 
 /**
  * The Redlock algorithm: a lock is held while a majority of independent masters grants
- * it. Plain Java. Clocks, timer and randomness are passed in, so that the whole engine
- * also runs in simulated time.
+ * it. Plain Java. Clocks, timer, thread and randomness are passed in, so that the whole
+ * engine also runs in simulated time.
  *
  * <pre>{@code
  * caller --> QuorumLocks --> Acquisition ---> Round -------> Master -------> LockNode
@@ -25,7 +25,7 @@
  *                            granted or       masters at     one server,     script on
  *                            timed out        once           flow control    the server
  *                             |        |
- *                  CallerQueues        HeldLease --> Renewal, Release
+ *                  CallerQueues        HeldLease --> LeaseKeeper
  *                  the callers in
  *                  this process
  * }</pre>
@@ -45,10 +45,20 @@
  * the masters put this process into their queues. The next round begins when a majority
  * announces that the lock is free and this process is the first, or after a second at the
  * latest ({@link io.github.redlock.quorum.queue.RetrySchedule}).
- * <li>A won round becomes a {@code HeldLease}. {@code Renewal} extends it on all masters
- * every third of the lease, and {@code Release} ends it there or passes it to the next
- * caller in this process.
+ * <li>A won round becomes a {@code HeldLease}. Its {@code LeaseKeeper} extends the lock
+ * on all masters every third of the lease. At the end, it releases the lock or passes it
+ * to the next caller in this process.
  * </ol>
+ * <h2>Threads</h2>
+ * <ul>
+ * <li>The engine runs on one {@link io.github.redlock.quorum.time.EventLoop}, one task at
+ * a time, so its state needs no locks. With Redis, it shares its thread with the
+ * connections. It must never block.
+ * <li>Callers run {@code QuorumRedLockClient} with its tasks, {@code QuorumLocks},
+ * {@code HeldLease} and {@code LeaseNotifier}. These submit tasks to the loop.
+ * <li>A timer checks whether leases have expired, even if the loop is late.
+ * <li>Callbacks of the application run on the threads of an executor.
+ * </ul>
  * <h2>Terms</h2>
  * <dl>
  * <dt>lease
@@ -75,10 +85,6 @@
  * <dd>A client that holds a lock without queueing on the masters, such as Redisson.
  * <dt>ticket
  * <dd>A number that orders the processes that wait for a lock, the same on all masters.
- * <dt>thread of the engine
- * <dd>The one that runs the timer, or one that sends requests to the masters and reads
- * their replies. Each round is decided there. These threads are passed in and must never
- * block, so callbacks of the application run on others.
  * <dt>new master, quarantine
  * <dd>A master without data is either part of a new installation or has lost its leases.
  * In the second case it does not vote until they have expired everywhere. The same
@@ -87,14 +93,13 @@
  * </dl>
  * <h2>Where to change what</h2>
  * <ul>
- * <li>The back-off between rounds: {@code AcquisitionRounds.randomBackOff}. Its upper
- * bound, {@code QuorumSettings.maxBackOff}, also applies to failed renewals and to slow
- * masters that could decide a split vote. While the lock is held, the masters decide when
- * the next round begins ({@code RetrySchedule}, which also limits each pause to a
- * second).
+ * <li>The back-off between rounds: {@code Acquisition.randomBackOff}. Its upper bound,
+ * {@code QuorumSettings.maxBackOff}, also applies to failed renewals and to slow masters
+ * that could decide a split vote. While the lock is held, the masters decide when the
+ * next round begins ({@code RetrySchedule}, which also limits each pause to a second).
  * <li>How often a suspended master is pinged, and a release retried:
  * {@code MasterWatch.MAINTENANCE_INTERVAL}.
- * <li>How a lock is restored on a master that lacks it: {@code Renewal.repair}.
+ * <li>How a lock is restored on a master that lacks it: {@code LeaseKeeper.repair}.
  * <li>How many callers of one process may pass on a contended lock, and for how long: the
  * constants in {@code Grant}.
  * <li>How long a free lock is reserved for the first process in the queue:
@@ -102,7 +107,8 @@
  * <li>Another kind of lock, such as a read-write lock, needs a mode in
  * {@code LockOptions} and {@link io.github.redlock.quorum.master.LockRequest}, and rules
  * in the script {@code locks.lua} and in {@code LockTable}; in both, a key would need one
- * expiry for each owner, and a process one ticket for each mode. In this process,
+ * expiry for each owner, and a process one ticket for each mode. A release would notify
+ * all readers at the head of the queue, and readers need no write-back. In this process,
  * {@code CallerQueues} would have to let several callers pass, but never pass a lock from
  * a reader to a writer. {@code Replies} would have to expect several holders, and
  * {@code TaskLeases} decides what covers a nested call.

@@ -26,6 +26,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 import io.github.redlock.quorum.time.DaemonThreadFactory;
+import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Timer;
 import io.netty.channel.EventLoopGroup;
@@ -33,6 +34,7 @@ import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.HashedWheelTimer;
 import io.netty.util.Timeout;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 
@@ -43,19 +45,18 @@ final class ClientResources {
 
 	private static final Log logger = LogFactory.getLog(ClientResources.class);
 
-	private static final int EVENT_LOOPS = Math.max(1, Math.min(2, Runtime.getRuntime().availableProcessors() / 2));
-
 	private static final long IDLE_SECONDS = 1;
 
 	private static final long TICK_MILLIS = 5;
 
 	/** Spring Boot 3 uses Netty 4.1, which lacks the replacement of this class. */
 	@SuppressWarnings("deprecation")
-	private final EventLoopGroup eventLoops = new NioEventLoopGroup(EVENT_LOOPS,
-			new DefaultThreadFactory("redlock-io", true));
+	private final EventLoopGroup eventLoops = new NioEventLoopGroup(1, new DefaultThreadFactory("redlock-io", true));
 
 	private final HashedWheelTimer timer = new HashedWheelTimer(new DefaultThreadFactory("redlock-timer", true),
 			TICK_MILLIS, TimeUnit.MILLISECONDS);
+
+	private final EventLoop engineLoop = new EventLoop(this::runAfterReading, this::schedule);
 
 	private final ExecutorService redisson = pool("redlock-redisson", 1);
 
@@ -64,6 +65,9 @@ final class ClientResources {
 	/** Unbounded, since a callback may wait for another one. */
 	private final ExecutorService callbacks = new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_SECONDS,
 			TimeUnit.SECONDS, new SynchronousQueue<>(), new DaemonThreadFactory("redlock-callback"));
+
+	/** Whether the engine uses the thread of the connections. Confined to that thread. */
+	private boolean engineRuns;
 
 	private volatile boolean closed;
 
@@ -88,6 +92,39 @@ final class ClientResources {
 	}
 
 	/**
+	 * Return the loop of the engine, which shares its thread with all connections.
+	 * @return the loop
+	 */
+	EventLoop engineLoop() {
+		return this.engineLoop;
+	}
+
+	// once the resources are closed, on the calling thread, since someone may be waiting
+	private void runAfterReading(Runnable task) {
+		EventExecutor thread = this.eventLoops.next();
+		Runnable work = () -> {
+			this.engineRuns = true;
+			try {
+				task.run();
+			}
+			finally {
+				this.engineRuns = false;
+			}
+		};
+		if (thread.inEventLoop() && this.engineRuns && !thread.isShuttingDown()) {
+			// Netty would execute further tasks for up to a second before it reads again
+			thread.schedule(work, 0, TimeUnit.NANOSECONDS).addListener((scheduled) -> {
+				if (scheduled.isCancelled()) {
+					task.run();
+				}
+			});
+		}
+		else if (!execute(thread, work)) {
+			task.run();
+		}
+	}
+
+	/**
 	 * Run a task after a delay, or early if the resources are closed before. Has no
 	 * effect if they are already closed.
 	 * @param task the task, which must not block
@@ -103,8 +140,7 @@ final class ClientResources {
 			if (!this.closed) {
 				throw ex;
 			}
-			return () -> {
-			};
+			return Timer.Cancellable.NONE;
 		}
 	}
 
@@ -140,7 +176,7 @@ final class ClientResources {
 	 * Execute a task, unless the executor has ended.
 	 * @return whether the executor runs the task
 	 */
-	static boolean execute(ExecutorService executor, Runnable task) {
+	private static boolean execute(ExecutorService executor, Runnable task) {
 		try {
 			executor.execute(task);
 			return true;
@@ -159,10 +195,11 @@ final class ClientResources {
 		this.connector.shutdown();
 		// first, since an attempt to connect never ends without event loops
 		Futures.awaitEnd(this.connector);
-		List<ExecutorService> executors = List.of(this.redisson, this.callbacks);
-		executors.forEach(ExecutorService::shutdown);
+		this.redisson.shutdown();
 		this.eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
-		executors.forEach(Futures::awaitEnd);
+		// last, so that no callback runs on the event loop instead
+		this.callbacks.shutdown();
+		List.of(this.redisson, this.callbacks).forEach(Futures::awaitEnd);
 	}
 
 	// run it early, since someone may be waiting for it

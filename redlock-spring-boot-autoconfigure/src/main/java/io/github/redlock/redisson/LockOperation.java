@@ -52,8 +52,10 @@ record LockOperation<R>(String name, LockRequest request, List<String> arguments
 	private static final int PARTS_OF_BUSY = 8;
 
 	static LockOperation<TimedReply> acquisition(LockRequest request, List<String> arguments) {
-		return new LockOperation<>("acquire", request, arguments, true, (reply, time, acknowledged) -> new TimedReply(
-				(acknowledged || !isPositive(reply)) ? acquireReply(reply) : new Unreplicated(), time));
+		return new LockOperation<>("acquire", request, arguments, true,
+				(reply, answer) -> new TimedReply(
+						(answer.acknowledged() || !isPositive(reply)) ? acquireReply(reply) : new Unreplicated(),
+						answer.time(), answer.server()));
 	}
 
 	/**
@@ -64,8 +66,8 @@ record LockOperation<R>(String name, LockRequest request, List<String> arguments
 	 * the moment, or no replica has acknowledged the renewal
 	 */
 	static LockOperation<Boolean> acknowledgedExtension(LockRequest request, List<String> arguments) {
-		return new LockOperation<>("extend", request, arguments, true, (reply, time, acknowledged) -> reply.equals("0")
-				? Boolean.FALSE : (acknowledged && isPositive(reply)) ? Boolean.TRUE : null);
+		return new LockOperation<>("extend", request, arguments, true, (reply, answer) -> reply.equals("0")
+				? Boolean.FALSE : (answer.acknowledged() && isPositive(reply)) ? Boolean.TRUE : null);
 	}
 
 	/**
@@ -76,7 +78,7 @@ record LockOperation<R>(String name, LockRequest request, List<String> arguments
 	 * @return the operation, which replies whether it succeeded
 	 */
 	static LockOperation<Boolean> of(String name, LockRequest request, List<String> arguments) {
-		return new LockOperation<>(name, request, arguments, false, (reply, time, acknowledged) -> !reply.equals("0"));
+		return new LockOperation<>(name, request, arguments, false, (reply, answer) -> !reply.equals("0"));
 	}
 
 	/**
@@ -146,12 +148,10 @@ record LockOperation<R>(String name, LockRequest request, List<String> arguments
 		/**
 		 * Convert a reply.
 		 * @param reply the reply
-		 * @param time the time of the master, in microseconds since the epoch
-		 * @param acknowledged whether a replica has acknowledged a vote, if the master
-		 * needs that
+		 * @param answer the answer to the whole call
 		 * @return the result
 		 */
-		@Nullable R decode(String reply, long time, boolean acknowledged);
+		@Nullable R decode(String reply, ScriptCall.Answer answer);
 
 	}
 

@@ -26,7 +26,6 @@ import java.util.concurrent.TimeUnit;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelPipeline;
-import io.netty.channel.EventLoop;
 import io.netty.util.HashedWheelTimer;
 import org.redisson.RedissonTopic;
 import org.redisson.api.RTopic;
@@ -163,29 +162,6 @@ final class MasterClient implements LockScript.Sender {
 				}
 			});
 		return reply;
-	}
-
-	/**
-	 * Run a task on the thread that sends the commands.
-	 * @param task the task, which must not block
-	 */
-	void runOnSender(Runnable task) {
-		EventLoop loop = this.channel.eventLoop();
-		if (loop.inEventLoop() || !ClientResources.execute(loop, task)) {
-			task.run();
-		}
-	}
-
-	/**
-	 * Run a task on the thread that reads the replies, after those that have arrived.
-	 * @param task the task, which must not block
-	 */
-	void afterPendingReplies(Runnable task) {
-		EventLoop loop = this.channel.eventLoop();
-		// a task may run before the next read, unless the event loop itself delays it
-		if (!ClientResources.execute(loop, () -> loop.schedule(task, 1, TimeUnit.MILLISECONDS))) {
-			task.run();
-		}
 	}
 
 	/**

@@ -237,35 +237,6 @@ final class MasterConnection {
 	}
 
 	/**
-	 * Run a task on the thread that sends the commands, or immediately if there is no
-	 * connection.
-	 * @param task the task, which must not block
-	 */
-	void runOnSender(Runnable task) {
-		MasterClient connected = this.client;
-		if (connected != null) {
-			connected.runOnSender(task);
-		}
-		else {
-			task.run();
-		}
-	}
-
-	/**
-	 * Run a task after the replies that have already arrived were handled.
-	 * @param task the task, which must not block
-	 */
-	void afterPendingReplies(Runnable task) {
-		MasterClient connected = this.client;
-		if (connected != null) {
-			connected.afterPendingReplies(task);
-		}
-		else {
-			task.run();
-		}
-	}
-
-	/**
 	 * Set the callback that runs each time a client has connected, including the first.
 	 * @param action the callback, which must not block
 	 */

@@ -120,11 +120,6 @@ final class RedissonLockNode implements LockNode {
 	}
 
 	@Override
-	public String server() {
-		return this.connection.isGroup() ? this.connection.server() : "";
-	}
-
-	@Override
 	public boolean logsOutage() {
 		return this.connection.logsOutage();
 	}
@@ -132,11 +127,6 @@ final class RedissonLockNode implements LockNode {
 	@Override
 	public void setAgreedTime(LongSupplier time) {
 		this.agreedTime = time;
-	}
-
-	@Override
-	public void runOnSender(Runnable task) {
-		this.connection.runOnSender(task);
 	}
 
 	@Override
@@ -153,11 +143,6 @@ final class RedissonLockNode implements LockNode {
 			send(call);
 		}
 		call.sendSubsequentCommands();
-	}
-
-	@Override
-	public void afterPendingReplies(Runnable task) {
-		this.connection.afterPendingReplies(task);
 	}
 
 	@Override
@@ -319,8 +304,9 @@ final class RedissonLockNode implements LockNode {
 		exchange((sender) -> LockScript.LOCKS.<List<String>>evaluate(sender, scriptKeys, arguments)
 			.thenCompose((replies) -> {
 				executed.set(true);
+				String server = this.connection.isGroup() ? this.connection.server() : "";
 				return awaitReplica(sender, call, replies)
-					.thenApply((acknowledged) -> new Answer(replies, acknowledged));
+					.thenApply((acknowledged) -> ScriptCall.Answer.of(replies, acknowledged, server));
 			})).whenComplete((answer, failure) -> {
 				if (failure == null) {
 					answered(call, answer);
@@ -331,7 +317,7 @@ final class RedissonLockNode implements LockNode {
 			});
 	}
 
-	private void answered(ScriptCall call, Answer answer) {
+	private void answered(ScriptCall call, ScriptCall.Answer answer) {
 		if (answer.isByReplica()) {
 			this.connection.reconnectToPrimary();
 		}
@@ -339,7 +325,7 @@ final class RedissonLockNode implements LockNode {
 			this.connection.recordAcknowledgement(answer.isByFollowedPrimary());
 		}
 		this.known = true;
-		call.complete(answer.replies, answer.acknowledged);
+		call.complete(answer);
 	}
 
 	private void failed(ScriptCall call, Throwable failure, boolean executed) {
@@ -384,26 +370,6 @@ final class RedissonLockNode implements LockNode {
 
 	private static String millis(Duration duration) {
 		return Long.toString(Math.max(1, duration.toMillis()));
-	}
-
-	/**
-	 * The answer to a message.
-	 *
-	 * @param replies the replies of the script
-	 * @param acknowledged whether a replica has acknowledged the votes, if the master
-	 * needs that
-	 */
-	private record Answer(List<String> replies, boolean acknowledged) {
-
-		private boolean isByFollowedPrimary() {
-			return this.acknowledged && !this.replies.contains("unreplicated") && !this.replies.contains("-");
-		}
-
-		private boolean isByReplica() {
-			String last = this.replies.get(this.replies.size() - 1);
-			return last.startsWith("!") && last.contains("READONLY");
-		}
-
 	}
 
 }

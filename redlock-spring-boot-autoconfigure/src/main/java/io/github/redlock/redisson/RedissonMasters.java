@@ -26,8 +26,8 @@ import java.util.concurrent.Executor;
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.Masters;
 import io.github.redlock.quorum.round.QuorumSettings;
+import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Futures;
-import io.github.redlock.quorum.time.Timer;
 import org.redisson.client.codec.StringCodec;
 import org.redisson.config.BaseConfig;
 import org.redisson.config.BaseMasterSlaveServersConfig;
@@ -246,8 +246,8 @@ public final class RedissonMasters implements Masters {
 	}
 
 	@Override
-	public Timer timer() {
-		return this.resources::schedule;
+	public EventLoop eventLoop() {
+		return this.resources.engineLoop();
 	}
 
 	@Override

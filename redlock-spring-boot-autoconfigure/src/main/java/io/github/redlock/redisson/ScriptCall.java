@@ -137,21 +137,40 @@ final class ScriptCall {
 		return false;
 	}
 
-	/**
-	 * Complete all operations.
-	 * @param replies the time of the master, then the replies of the script
-	 * @param acknowledged whether a replica has acknowledged the votes, if the master
-	 * needs that
-	 */
-	void complete(List<String> replies, boolean acknowledged) {
-		long time = Long.parseLong(replies.get(0));
+	void complete(Answer answer) {
 		for (int i = 0; i < this.parts.size(); i++) {
-			this.parts.get(i).complete(replies.get(i + 1), time, acknowledged);
+			this.parts.get(i).complete(answer.replies.get(i), answer);
 		}
 	}
 
 	void fail(Throwable failure) {
 		this.parts.forEach((part) -> part.reply.completeExceptionally(failure));
+	}
+
+	/**
+	 * The answer to a call.
+	 *
+	 * @param time the time of the master, in microseconds since the epoch
+	 * @param replies the reply to each operation
+	 * @param acknowledged whether a replica has acknowledged the votes, if the master
+	 * needs that
+	 * @param server which server of a group has answered, or an empty text
+	 */
+	record Answer(long time, List<String> replies, boolean acknowledged, String server) {
+
+		static Answer of(List<String> lines, boolean acknowledged, String server) {
+			return new Answer(Long.parseLong(lines.get(0)), lines.subList(1, lines.size()), acknowledged, server);
+		}
+
+		boolean isByFollowedPrimary() {
+			return this.acknowledged && !this.replies.contains("unreplicated") && !this.replies.contains("-");
+		}
+
+		boolean isByReplica() {
+			String last = this.replies.get(this.replies.size() - 1);
+			return last.startsWith("!") && last.contains("READONLY");
+		}
+
 	}
 
 	/**
@@ -163,9 +182,9 @@ final class ScriptCall {
 	 */
 	private record Part<R>(LockOperation<R> operation, CompletableFuture<R> reply) {
 
-		private void complete(String answer, long time, boolean acknowledged) {
+		private void complete(String line, Answer answer) {
 			try {
-				this.reply.complete(decode(answer, time, acknowledged));
+				this.reply.complete(decode(line, answer));
 			}
 			catch (RuntimeException ex) {
 				// the other operations have replies of their own
@@ -173,11 +192,11 @@ final class ScriptCall {
 			}
 		}
 
-		private @Nullable R decode(String answer, long time, boolean acknowledged) {
-			if (answer.startsWith("!")) {
-				throw ServerError.toException(answer.substring(1));
+		private @Nullable R decode(String line, Answer answer) {
+			if (line.startsWith("!")) {
+				throw ServerError.toException(line.substring(1));
 			}
-			return this.operation.decoder().decode(answer, time, acknowledged);
+			return this.operation.decoder().decode(line, answer);
 		}
 
 	}

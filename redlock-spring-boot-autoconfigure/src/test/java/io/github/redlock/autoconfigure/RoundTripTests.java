@@ -221,8 +221,9 @@ class RoundTripTests {
 			this.connections = connect(unreachable);
 			QuorumSettings settings = new QuorumSettings(SECOND, Duration.ofMillis(5), Duration.ofMillis(100),
 					Duration.ofMinutes(1));
-			this.locks = new QuorumLocks(this.connections.nodes(), settings, clocks(ahead), this.connections.timer(),
-					new SecureRandom(), this.connections.executor(), List.of(), QuorumObserver.NONE);
+			this.locks = new QuorumLocks(this.connections.nodes(), settings, clocks(ahead),
+					this.connections.eventLoop(), new SecureRandom(), this.connections.executor(), List.of(),
+					QuorumObserver.NONE);
 			this.redLock = new QuorumRedLockClient(this.locks,
 					new LockOptions(Duration.ofSeconds(30), Duration.ofSeconds(5)));
 		}

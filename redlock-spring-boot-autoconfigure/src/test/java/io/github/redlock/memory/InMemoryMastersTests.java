@@ -138,13 +138,13 @@ class InMemoryMastersTests {
 	void closeAtOnceAndStillRunCallbacks() {
 		InMemoryMasters masters = new InMemoryMasters("lock:");
 		AtomicInteger ran = new AtomicInteger();
-		masters.timer().schedule(ran::incrementAndGet, LEASE);
-		masters.timer().schedule(ran::incrementAndGet, Duration.ZERO);
+		masters.eventLoop().schedule(ran::incrementAndGet, LEASE);
+		masters.eventLoop().schedule(ran::incrementAndGet, Duration.ZERO);
 		await().until(() -> ran.get() == 1);
 		long begin = System.nanoTime();
 		masters.close();
 		assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(1));
-		masters.timer().schedule(ran::incrementAndGet, Duration.ZERO).cancel();
+		masters.eventLoop().schedule(ran::incrementAndGet, Duration.ZERO).cancel();
 		AtomicReference<Thread> thread = new AtomicReference<>();
 		masters.executor().execute(() -> thread.set(Thread.currentThread()));
 		assertThat(thread).hasValue(Thread.currentThread());

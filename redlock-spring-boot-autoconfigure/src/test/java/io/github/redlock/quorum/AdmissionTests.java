@@ -27,8 +27,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.github.redlock.Lease;
 import io.github.redlock.quorum.master.LockNode;
-import io.github.redlock.quorum.master.Master;
-import io.github.redlock.quorum.round.Quorum;
+import io.github.redlock.quorum.time.EventLoop;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -58,10 +57,8 @@ class AdmissionTests {
 		}
 		AtomicBoolean lost = new AtomicBoolean();
 		nodes.set(2, losingTheFirstAdmission(nodes.get(2), lost));
-		Quorum quorum = new Quorum(
-				Master.ofAll(nodes, Simulation.SETTINGS.nodeTimeout(), client, client, QuorumObserver.NONE),
-				Simulation.SETTINGS, client, client);
-		QuorumLocks locks = new QuorumLocks(quorum, new Random(1), Runnable::run, List.of(), QuorumObserver.NONE);
+		QuorumLocks locks = new QuorumLocks(nodes, Simulation.SETTINGS, client, new EventLoop(Runnable::run, client),
+				new Random(1), Runnable::run, List.of(), QuorumObserver.NONE);
 		CompletableFuture<Lease> lease = locks.acquireAsync(List.of("a"),
 				new LockOptions(Duration.ofSeconds(5), Duration.ofSeconds(3)));
 		world.runUntil(world.now() + TimeUnit.SECONDS.toNanos(3), () -> {

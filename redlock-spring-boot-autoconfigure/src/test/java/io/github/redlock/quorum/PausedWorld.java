@@ -35,6 +35,7 @@ import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.TimedReply;
 import io.github.redlock.quorum.round.QuorumSettings;
 import io.github.redlock.quorum.time.Clocks;
+import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
@@ -93,8 +94,9 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	QuorumLocks process(long seed) {
 		LockNode master = (LockNode) Proxy.newProxyInstance(LockNode.class.getClassLoader(),
 				new Class<?>[] { LockNode.class }, this);
-		QuorumLocks process = new QuorumLocks(List.of(master), SETTINGS, this, this::schedule, new Random(seed),
-				Runnable::run, this.listeners, QuorumObserver.NONE);
+		QuorumLocks process = new QuorumLocks(List.of(master), SETTINGS, this,
+				new EventLoop(Runnable::run, this::schedule), new Random(seed), Runnable::run, this.listeners,
+				QuorumObserver.NONE);
 		this.processes.add(process);
 		return process;
 	}

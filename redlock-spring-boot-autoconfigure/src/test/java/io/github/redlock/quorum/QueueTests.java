@@ -45,6 +45,7 @@ import io.github.redlock.quorum.master.TimedReply;
 import io.github.redlock.quorum.round.Grant;
 import io.github.redlock.quorum.round.QuorumSettings;
 import io.github.redlock.quorum.time.Clocks;
+import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -73,6 +74,10 @@ class QueueTests implements InvocationHandler, Clocks {
 	private final List<Duration> delays = new ArrayList<>();
 
 	private final List<IntConsumer> announcements = new ArrayList<>();
+
+	private final List<Runnable> blockedTasks = new ArrayList<>();
+
+	private boolean loopBlocked;
 
 	private boolean granting;
 
@@ -200,6 +205,35 @@ class QueueTests implements InvocationHandler, Clocks {
 	}
 
 	@Test
+	void reportsALossEvenIfTheEventLoopIsBlocked() {
+		this.granting = true;
+		Lease lease = acquire(locks(Runnable::run)).join();
+		AtomicBoolean notified = new AtomicBoolean();
+		lease.onLost(() -> notified.set(true));
+		this.loopBlocked = true;
+		this.nanos += LEASE.toNanos();
+		List.copyOf(this.scheduled).forEach(Runnable::run);
+		assertThat(notified).isTrue();
+	}
+
+	@Test
+	void returnsNoLeaseAfterTheShutdownEvenIfTheEventLoopIsLate() {
+		this.granting = true;
+		QuorumLocks locks = locks(Runnable::run);
+		List<CompletableFuture<Lease>> callers = Stream.generate(() -> acquire(locks)).limit(3).toList();
+		callers.get(0).join().close();
+		this.loopBlocked = true;
+		callers.get(1).join().closeAsync();
+		locks.close();
+		assertThat(acquire(locks)).isCompletedExceptionally();
+		this.loopBlocked = false;
+		this.blockedTasks.forEach(Runnable::run);
+		assertThatExceptionOfType(CompletionException.class).isThrownBy(callers.get(2)::join)
+			.withMessageContaining("shutting down");
+		assertThat(locks.held()).isEmpty();
+	}
+
+	@Test
 	void reportsALossEvenIfTheLeaseHasBeenClosed() {
 		this.granting = true;
 		Lease lease = acquire(locks(Runnable::run)).join();
@@ -285,12 +319,22 @@ class QueueTests implements InvocationHandler, Clocks {
 	private QuorumLocks locks(Executor callbacks) {
 		LockNode master = (LockNode) Proxy.newProxyInstance(LockNode.class.getClassLoader(),
 				new Class<?>[] { LockNode.class }, this);
-		QuorumLocks locks = new QuorumLocks(List.of(master), Simulation.SETTINGS, this, this::schedule, new Random(1),
-				callbacks, List.of(), QuorumObserver.NONE);
+		QuorumLocks locks = new QuorumLocks(List.of(master), Simulation.SETTINGS, this,
+				new EventLoop(this::runUnlessBlocked, this::schedule), new Random(1), callbacks, List.of(),
+				QuorumObserver.NONE);
 		// no regular checks of the master
 		this.scheduled.clear();
 		this.delays.clear();
 		return locks;
+	}
+
+	private void runUnlessBlocked(Runnable task) {
+		if (this.loopBlocked) {
+			this.blockedTasks.add(task);
+		}
+		else {
+			task.run();
+		}
 	}
 
 	private Timer.Cancellable schedule(Runnable task, Duration delay) {
@@ -325,7 +369,7 @@ class QueueTests implements InvocationHandler, Clocks {
 		this.calls.add(method.getName());
 		return switch (method.getName()) {
 			case "acquire" -> CompletableFuture.completedStage(new TimedReply(reply(), this.nanos / 1000));
-			case "release", "breakLock", "confirm", "extend" -> CompletableFuture.completedStage(true);
+			case "release", "ping", "breakLock", "confirm", "extend" -> CompletableFuture.completedStage(true);
 			case "subscribe" -> subscribe((Runnable) arguments[2], (IntConsumer) arguments[3]);
 			default -> throw new UnsupportedOperationException(method.getName());
 		};

@@ -28,10 +28,11 @@ import java.util.stream.IntStream;
 
 import io.github.redlock.Lease;
 import io.github.redlock.RedLockListener;
-import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.QuorumSettings;
+import io.github.redlock.quorum.round.RoundLimiter;
 import io.github.redlock.quorum.time.Clocks;
+import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +47,9 @@ final class SimulatedClient implements Clocks, Timer {
 	/** A lock whose acquire arrived twice may remain until its lease expires. */
 	private static final Duration LONGEST_OBSTACLE = Simulation.MAX_LEASE.plusSeconds(1);
 
-	final QuorumLocks locks;
+	private final QuorumLocks locks;
+
+	private final RoundLimiter limiter;
 
 	private final SimulatedWorld world;
 
@@ -109,9 +112,11 @@ final class SimulatedClient implements Clocks, Timer {
 			.toList();
 		UnaryOperator<Duration> validity = (bug == PlantedBug.NO_VALIDITY_CHECK) ? (lease) -> Duration.ofDays(1)
 				: QuorumSettings::validityOf;
-		Quorum quorum = new Quorum(
-				Master.ofAll(this.nodes, Simulation.SETTINGS.nodeTimeout(), this, this, QuorumObserver.NONE),
-				majority(bug), validity, Simulation.SETTINGS, this, this);
+		Quorum right = Quorum.of(this.nodes, Simulation.SETTINGS, this, new EventLoop(Runnable::run, this),
+				QuorumObserver.NONE);
+		this.limiter = right.limiter();
+		Quorum quorum = new Quorum(right.masters(), majority(bug), validity, right.settings(), right.clocks(),
+				right.loop(), right.limiter(), right.acquisitionLogger(), right.renewalLogger(), right.releaseLogger());
 		this.locks = new QuorumLocks(quorum, new Random(world.random.nextLong()), Runnable::run, List.of(listener()),
 				QuorumObserver.NONE);
 	}
@@ -314,6 +319,10 @@ final class SimulatedClient implements Clocks, Timer {
 
 	boolean isPaused() {
 		return this.paused;
+	}
+
+	boolean isOverloaded() {
+		return this.limiter.waiting() > 0;
 	}
 
 	boolean isIdle() {

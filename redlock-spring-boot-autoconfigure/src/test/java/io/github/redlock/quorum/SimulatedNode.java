@@ -137,7 +137,7 @@ final class SimulatedNode implements LockNode {
 	@Override
 	public CompletionStage<Boolean> extend(LockRequest request) {
 		this.client.requests(request.owner());
-		if (this.bug == PlantedBug.RENEWALS_LAST && this.client.locks.isOverloaded()) {
+		if (this.bug == PlantedBug.RENEWALS_LAST && this.client.isOverloaded()) {
 			return new CompletableFuture<>();
 		}
 		return send(() -> this.master.extend(request));

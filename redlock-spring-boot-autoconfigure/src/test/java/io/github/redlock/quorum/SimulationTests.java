@@ -17,11 +17,14 @@
 package io.github.redlock.quorum;
 
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.LongStream;
 
 import io.github.redlock.quorum.Simulation.Setting;
+import io.github.redlock.quorum.time.EventLoop;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -49,14 +52,23 @@ class SimulationTests {
 
 	private static final Logger logger = Logger.getLogger("io.github.redlock.quorum");
 
+	private static final Logger loopLogger = Logger.getLogger(EventLoop.class.getName());
+
+	/** The event loop only logs what its tasks throw. */
+	private static final Queue<Throwable> taskFailures = new ConcurrentLinkedQueue<>();
+
 	@BeforeAll
 	static void disableLogging() {
 		logger.setLevel(Level.OFF);
+		loopLogger.setLevel(Level.WARNING);
+		loopLogger.setFilter((record) -> !taskFailures.add(record.getThrown()));
 	}
 
 	@AfterAll
 	static void enableLogging() {
 		logger.setLevel(null);
+		loopLogger.setLevel(null);
+		loopLogger.setFilter(null);
 	}
 
 	@Test
@@ -157,11 +169,13 @@ class SimulationTests {
 	}
 
 	private static Promises.Grants run(Setting setting) {
+		taskFailures.clear();
 		long end = FIRST_SEED + schedules(SCHEDULES, setting);
 		Promises.Grants grants = LongStream.range(FIRST_SEED, end)
 			.parallel()
 			.mapToObj((seed) -> new Simulation(seed, setting, null).run())
 			.reduce(Promises.Grants.NONE, Promises.Grants::plus);
+		assertThat(taskFailures).isEmpty();
 		System.out.printf(
 				"simulation: %s, seeds %d to %d: %d leases in %d rounds, %d failed acquisitions, no violation%n",
 				setting, FIRST_SEED, end - 1, grants.leases(), grants.rounds(), grants.refusals());

@@ -36,6 +36,8 @@ import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.TimedReply;
 import io.github.redlock.quorum.round.QuorumSettings;
 import io.github.redlock.quorum.time.Clocks;
+import io.github.redlock.quorum.time.EventLoop;
+import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -112,8 +114,8 @@ class TrustTests {
 					new Class<?>[] { LockNode.class }, this);
 			this.locks = new QuorumLocks(List.of(master),
 					new QuorumSettings(Duration.ofMillis(1), Duration.ofMillis(1), Duration.ofMillis(1), LONGEST), this,
-					(task, delay) -> () -> {
-					}, this.random, Runnable::run, List.of(), QuorumObserver.NONE);
+					new EventLoop(Runnable::run, (task, delay) -> Timer.Cancellable.NONE), this.random, Runnable::run,
+					List.of(), QuorumObserver.NONE);
 		}
 
 		private long run() {

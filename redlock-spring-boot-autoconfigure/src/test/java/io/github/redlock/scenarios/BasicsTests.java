@@ -45,6 +45,8 @@ import io.github.redlock.quorum.QuorumLocks;
 import io.github.redlock.quorum.QuorumObserver;
 import io.github.redlock.quorum.round.QuorumSettings;
 import io.github.redlock.quorum.time.Clocks;
+import io.github.redlock.quorum.time.EventLoop;
+import io.github.redlock.quorum.time.Timer;
 import io.github.redlock.test.RedisMasters;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -294,8 +296,9 @@ class BasicsTests extends TwoInstances {
 		QuorumSettings settings = new QuorumSettings(Duration.ofMillis(50), Duration.ofMillis(20),
 				Duration.ofMillis(500), Duration.ofMinutes(1));
 		assertThatIllegalArgumentException()
-			.isThrownBy(() -> new QuorumLocks(List.of(), settings, Clocks.system(), (task, delay) -> () -> {
-			}, new Random(), Runnable::run, List.of(), QuorumObserver.NONE))
+			.isThrownBy(() -> new QuorumLocks(List.of(), settings, Clocks.system(),
+					new EventLoop(Runnable::run, (task, delay) -> Timer.Cancellable.NONE), new Random(), Runnable::run,
+					List.of(), QuorumObserver.NONE))
 			.withMessageContaining("'nodes'");
 	}
 

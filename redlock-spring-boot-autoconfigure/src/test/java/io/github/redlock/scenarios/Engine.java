@@ -66,7 +66,7 @@ final class Engine implements Clocks, AutoCloseable {
 				Duration.ofHours(1), Duration.ofMillis(300), Duration.ofMillis(100), false, "test"));
 		QuorumSettings settings = new QuorumSettings(Duration.ofMillis(200), Duration.ofMillis(20),
 				Duration.ofMillis(500), Duration.ofMinutes(1));
-		this.locks = new QuorumLocks(this.masters.nodes(), settings, this, this.masters.timer(), new Random(),
+		this.locks = new QuorumLocks(this.masters.nodes(), settings, this, this.masters.eventLoop(), new Random(),
 				this.masters.executor(), List.of(listeners), QuorumObserver.NONE);
 	}
 

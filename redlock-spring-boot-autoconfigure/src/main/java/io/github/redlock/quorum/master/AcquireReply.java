@@ -37,6 +37,28 @@ public sealed interface AcquireReply {
 	}
 
 	/**
+	 * Return the fencing token that the master has stored, or zero if it reports none.
+	 */
+	default long token() {
+		return 0;
+	}
+
+	/**
+	 * Return whether the master has refused because of other callers. It may have this
+	 * process in its queue now.
+	 */
+	default boolean isRefusal() {
+		return this instanceof Busy || this instanceof Reserved;
+	}
+
+	/**
+	 * Return whether this shows the state of the master, rather than a failure.
+	 */
+	default boolean showsState() {
+		return !(this instanceof Unknown || this instanceof NotAsked);
+	}
+
+	/**
 	 * The master granted the lock to the owner.
 	 *
 	 * @param token the fencing token that the master stored, the last one of those that

@@ -17,11 +17,12 @@
 package io.github.redlock.quorum.master;
 
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 
 /**
  * Decides how much is sent to a master at a time, since many processes may share a slow
  * one. As in the congestion control of TCP, the size of a message grows with each answer,
- * and is halved when an answer is late. Not thread-safe.
+ * and is halved when an answer is late.
  */
 final class CongestionControl {
 
@@ -42,6 +43,10 @@ final class CongestionControl {
 
 	private final long nodeTimeout;
 
+	private final BooleanSupplier overloaded;
+
+	private boolean unlimited;
+
 	private int largestMessage = MAX_MESSAGE_SIZE;
 
 	/** The timely answers since the size was last changed. */
@@ -50,17 +55,22 @@ final class CongestionControl {
 	/** The round trip without load, in nanoseconds; initially zero. */
 	private long latency;
 
-	CongestionControl(Duration nodeTimeout) {
+	CongestionControl(Duration nodeTimeout, BooleanSupplier overloaded) {
+		this.overloaded = overloaded;
 		this.nodeTimeout = nodeTimeout.toNanos();
 	}
 
 	/**
 	 * Return how many messages may be unanswered.
-	 * @param overloaded whether this process requests more than the masters can answer
 	 */
-	int window(boolean overloaded) {
+	int window() {
 		boolean high = this.latency > this.nodeTimeout / HIGH_LATENCY_DIVISOR;
-		return (high && !overloaded) ? HIGH_LATENCY_WINDOW : WINDOW;
+		int window = (high && !this.overloaded.getAsBoolean()) ? HIGH_LATENCY_WINDOW : WINDOW;
+		return this.unlimited ? Integer.MAX_VALUE : window;
+	}
+
+	void removeWindow() {
+		this.unlimited = true;
 	}
 
 	/**
@@ -81,15 +91,8 @@ final class CongestionControl {
 		if (processing - this.latency > this.nodeTimeout / 2) {
 			slowDown();
 		}
-		else {
-			growAfterAnswer();
-		}
-	}
-
-	// linearly: by one key after as many answers as a message has keys
-	private void growAfterAnswer() {
-		this.answers++;
-		if (this.answers >= this.largestMessage && this.largestMessage < MAX_MESSAGE_SIZE) {
+		else if (++this.answers >= this.largestMessage && this.largestMessage < MAX_MESSAGE_SIZE) {
+			// linearly: by one key after as many answers as a message has keys
 			this.answers = 0;
 			this.largestMessage++;
 		}

@@ -16,6 +16,7 @@
 
 package io.github.redlock.quorum.master;
 
+import io.github.redlock.quorum.time.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,16 +55,7 @@ public class ErrorReplyException extends RuntimeException {
 	 * {@code null} if it succeeded
 	 */
 	public static boolean isAnswer(@Nullable Throwable failure) {
-		return failure == null || is(failure);
-	}
-
-	/**
-	 * Return whether a failure is an error reply.
-	 * @param failure the failure, possibly wrapped by a dependent stage
-	 * @return whether the master answered with an error
-	 */
-	static boolean is(Throwable failure) {
-		return failure instanceof ErrorReplyException || failure.getCause() instanceof ErrorReplyException;
+		return failure == null || Futures.unwrap(failure) instanceof ErrorReplyException;
 	}
 
 }

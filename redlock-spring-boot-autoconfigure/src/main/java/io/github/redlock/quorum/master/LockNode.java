@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * No method blocks or throws. If an operation fails, its stage fails, with an
  * {@link ErrorReplyException} if the master returned an error. If the answer is lost, the
- * stage may never complete.
+ * stage may never complete. Stages may complete on any thread.
  *
  * @since 0.1.0
  */
@@ -49,15 +49,6 @@ public interface LockNode {
 	String name();
 
 	/**
-	 * Return which server currently is this master.
-	 * @return a name that changes when another server with its own clock takes over; by
-	 * default, there is only one
-	 */
-	default String server() {
-		return "";
-	}
-
-	/**
 	 * Set the time that requests contain, so that no wrong clock of this master ends its
 	 * quarantine. The default does nothing.
 	 * @param agreedTime returns the time on which the masters agree, in microseconds
@@ -67,31 +58,11 @@ public interface LockNode {
 	}
 
 	/**
-	 * Run a task on the thread that sends the requests, as soon as it is free. If it is
-	 * busy, requests that are made in the meantime can be sent in the same batch. The
-	 * default runs the task immediately.
-	 * @param task the task, which must not block
-	 */
-	default void runOnSender(Runnable task) {
-		task.run();
-	}
-
-	/**
 	 * Run code that calls several operations. The implementation may send them in one
-	 * batch, which costs the master less. The default sends each of them separately. Only
-	 * one thread at a time may call this method.
+	 * batch, which costs the master less. The default sends each of them separately.
 	 */
 	default void batch(Runnable operations) {
 		operations.run();
-	}
-
-	/**
-	 * Run a task after the replies that have already arrived were handled. The default
-	 * runs it immediately.
-	 * @param task the task, which must not block
-	 */
-	default void afterPendingReplies(Runnable task) {
-		task.run();
 	}
 
 	/**

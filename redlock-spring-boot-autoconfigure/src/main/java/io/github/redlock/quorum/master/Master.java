@@ -18,38 +18,53 @@ package io.github.redlock.quorum.master;
 
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
+import io.github.redlock.KeyRules;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.NewMaster;
+import io.github.redlock.quorum.master.AcquireReply.NotAsked;
+import io.github.redlock.quorum.master.AcquireReply.Unknown;
+import io.github.redlock.quorum.master.MasterStatus.Condition;
 import io.github.redlock.quorum.time.Clocks;
+import io.github.redlock.quorum.time.EventLoop;
+import io.github.redlock.quorum.time.Futures;
+import io.github.redlock.quorum.time.Moment;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests to a {@link LockNode}. A master that repeatedly fails to answer is
- * suspended until it answers again: it gets no acquisitions or renewals, so that none
- * pile up.
+ * One master as this process knows it. After several requests in a row without an answer,
+ * it is suspended until it answers again: it gets no acquisitions or renewals, so that
+ * none pile up.
+ * <p>
+ * The callback of a request runs later on the event loop, with the answer or after a
+ * timeout of the {@link MasterChannel}. If the answer is late, it runs a second time. A
+ * callback for yes or no receives {@code null} if there is no usable answer.
  */
-public final class Master {
+public final class Master implements MasterChannel.Listener {
 
-	/** An arbitrary key to inspect, since only the state of the master matters. */
-	private static final List<String> ANY_KEY = List.of("checkup");
+	/** The callback of a request whose answer does not matter. */
+	public static final Consumer<@Nullable Boolean> IGNORED = (answer) -> {
+	};
 
-	/** A placeholder for requests without a lease. They are outdated after a second. */
-	private static final LockRequest NO_LEASE = new LockRequest(ANY_KEY, "", Duration.ofSeconds(1));
+	/** For requests that concern the master itself. They are outdated after a second. */
+	private static final LockRequest NO_LOCK = new LockRequest(List.of("checkup"), "", Duration.ofSeconds(1));
 
-	/** The time without failures after which an outage is over. */
-	private static final Duration QUIET = Duration.ofSeconds(5);
+	private static final int MISSES_TO_SUSPEND = 3;
+
+	/** The minimum silence before a suspension: a short pause can fail many requests. */
+	private static final Duration TOLERATED_SILENCE = Duration.ofMillis(100);
+
+	private final int index;
 
 	private final LockNode node;
 
@@ -57,64 +72,285 @@ public final class Master {
 
 	private final Clocks clocks;
 
+	private final EventLoop loop;
+
 	private final MasterObserver observer;
 
 	private final MasterChannel channel;
 
-	private final MasterHealth health;
-
 	private final PendingReleases pendingReleases;
-
-	private final AtomicInteger pings = new AtomicInteger();
 
 	private final OutageLogger outage;
 
 	private final VotingRight votingRight;
 
-	private volatile BooleanSupplier overloaded = () -> false;
+	private int misses;
 
-	private volatile boolean closed;
+	private @Nullable Moment silentSince;
 
-	Master(LockNode node, Duration nodeTimeout, Clocks clocks, Timer timer, MasterObserver observer) {
+	private @Nullable String lastFailure;
+
+	private boolean suspended;
+
+	private boolean closed;
+
+	/**
+	 * Create a master.
+	 * @param index its position in the quorum
+	 * @param overloaded returns whether this process requests more locks than the masters
+	 * can grant
+	 */
+	public Master(int index, LockNode node, Duration nodeTimeout, Clocks clocks, EventLoop loop,
+			MasterObserver observer, BooleanSupplier overloaded) {
+		this.index = index;
 		this.node = node;
 		this.nodeTimeout = nodeTimeout;
 		this.clocks = clocks;
+		this.loop = loop;
 		this.observer = observer;
-		this.pendingReleases = new PendingReleases(this, clocks);
-		this.outage = new OutageLogger(clocks, QUIET, Level.INFO, "it votes again",
+		this.channel = new MasterChannel(node, nodeTimeout, clocks, loop,
+				new CongestionControl(nodeTimeout, overloaded), this);
+		this.pendingReleases = new PendingReleases(node, this.channel, clocks);
+		this.outage = new OutageLogger(clocks, Level.INFO, "it votes again",
 				"The master " + node.name() + " votes again");
-		this.votingRight = new VotingRight(this, node, clocks, timer);
-		this.health = new MasterHealth(this, node, clocks);
-		this.channel = new MasterChannel(node, nodeTimeout, clocks, timer, () -> this.overloaded.getAsBoolean(),
-				this.health::missed);
+		this.votingRight = new VotingRight(this, node, clocks, loop);
 	}
 
-	void suspended(String reason) {
-		this.channel.clear(reason);
+	public int index() {
+		return this.index;
 	}
 
-	void recovered() {
-		this.pendingReleases.retry();
+	public String name() {
+		return this.node.name();
+	}
+
+	public VotingRight votingRight() {
+		return this.votingRight;
 	}
 
 	/**
-	 * Do what is due regularly. If this master is suspended, ask it whether it answers
-	 * again. Otherwise, retry the releases that it has not confirmed, and check whether
-	 * an outage is over.
+	 * Request a lock.
+	 * @param proposal the fencing token to store, unless a larger one is needed
 	 */
-	public void maintain() {
-		if (isSuspended()) {
-			this.health.ping();
+	public void acquire(LockRequest request, long proposal, Consumer<AcquireReply> callback) {
+		if (!refusedSinceSuspended(callback)) {
+			this.channel.send(request, () -> this.node.acquire(withClockMargin(request), proposal), vote(callback));
+		}
+	}
+
+	/**
+	 * Restore a lock on this master, which lacks it: acquire it again, regardless of the
+	 * queues, and with the same fencing token. A master that does not vote refuses. It
+	 * would count at the next renewal, but may have lost a grant to another owner.
+	 */
+	public void repair(LockRequest request, long token, Consumer<AcquireReply> callback) {
+		LockRequest again = new LockRequest(request.keys(), request.owner(), request.lease(), 0, 0);
+		this.channel.sendUrgent(request, () -> this.node.acquire(withClockMargin(again), token), vote(callback));
+	}
+
+	/**
+	 * Ask who holds keys. A master with data replies even if it rejects writes.
+	 */
+	public void inspect(List<String> keys, Consumer<AcquireReply> callback) {
+		if (!refusedSinceSuspended(callback)) {
+			this.channel.sendUrgent(NO_LOCK, () -> this.node.inspect(keys), vote(callback));
+		}
+	}
+
+	/**
+	 * Ask whether this master would grant a free lock now.
+	 */
+	public void rehearse(Consumer<AcquireReply> callback) {
+		if (!refusedSinceSuspended(callback)) {
+			this.channel.sendUrgent(NO_LOCK, this.node::rehearse, vote(callback));
+		}
+	}
+
+	public void confirm(LockRequest request, long token, Consumer<@Nullable Boolean> callback) {
+		sendUnlessSuspended(request, () -> this.node.confirm(request, token), callback);
+	}
+
+	public void extend(LockRequest request, Consumer<@Nullable Boolean> callback) {
+		sendUnlessSuspended(request, () -> this.node.extend(withClockMargin(request)), callback);
+	}
+
+	/**
+	 * Release a lock, as {@link LockNode#release} does. A request for it that has not
+	 * been sent yet is withdrawn instead.
+	 */
+	public void release(LockRequest request, int unanswered, boolean stayQueued, Consumer<@Nullable Boolean> callback) {
+		if (this.channel.withdraw(request.owner()) && unanswered == 1) {
+			// no other request can reach the master
+			this.loop.execute(() -> callback.accept(true));
+			return;
+		}
+		this.channel.sendUrgent(request, () -> this.node.release(request, unanswered, stayQueued), (held, failure) -> {
+			if (held != null) {
+				this.pendingReleases.confirmed(request.owner());
+			}
+			callback.accept(held);
+		});
+	}
+
+	/**
+	 * Release a lock with the next {@link #maintain()}, and retry until it is confirmed.
+	 * @param request the request, with the longest lease that a renewal may have had
+	 */
+	public void releaseLater(LockRequest request) {
+		// the process may be waiting for the lock again
+		this.pendingReleases.add(withClockMargin(request).withTicket(0));
+	}
+
+	public void breakLock(String key, Consumer<@Nullable Boolean> callback) {
+		sendUrgent(() -> this.node.breakLock(key), callback);
+	}
+
+	public CompletionStage<LockScan> scan(String cursor) {
+		return this.node.scan(cursor);
+	}
+
+	/**
+	 * Subscribe as {@link LockNode#subscribe} does, with callbacks on the event loop.
+	 */
+	public Timer.Cancellable subscribe(List<String> keys, String process, Runnable subscribed, IntConsumer free) {
+		return this.node.subscribe(keys, process, () -> this.loop.execute(subscribed),
+				(ahead) -> this.loop.execute(() -> free.accept(ahead)));
+	}
+
+	void sendUrgent(Supplier<CompletionStage<Boolean>> operation, Consumer<@Nullable Boolean> callback) {
+		this.channel.sendUrgent(NO_LOCK, operation, (answer, failure) -> callback.accept(answer));
+	}
+
+	private void sendUnlessSuspended(LockRequest request, Supplier<CompletionStage<Boolean>> operation,
+			Consumer<@Nullable Boolean> callback) {
+		if (!refusedSinceSuspended((notAsked) -> callback.accept(null))) {
+			this.channel.sendUrgent(request, operation, (answer, failure) -> callback.accept(answer));
+		}
+	}
+
+	// longer than the lease, to cover steps of the master's clock too small to detect
+	private LockRequest withClockMargin(LockRequest request) {
+		return request.withLease(request.lease().plus(this.nodeTimeout));
+	}
+
+	private BiConsumer<@Nullable TimedReply, @Nullable Throwable> vote(Consumer<AcquireReply> callback) {
+		return (timed, failure) -> callback.accept(
+				(timed != null) ? this.votingRight.counted(timed.reply()) : toReply(Objects.requireNonNull(failure)));
+	}
+
+	private static AcquireReply toReply(Throwable failure) {
+		if (failure instanceof MasterChannel.NotSentException) {
+			return new NotAsked(describe(failure), Duration.ZERO);
+		}
+		if (failure instanceof TimeoutException) {
+			return new Unknown(describe(failure), Condition.HUNG);
+		}
+		return (Futures.unwrap(failure) instanceof ErrorReplyException error)
+				? new Unknown("failed: " + describe(failure), Condition.FAILING, !error.isWriteRejected())
+				: new Unknown("failed: " + describe(failure), Condition.UNREACHABLE);
+	}
+
+	private static String describe(Throwable failure) {
+		Throwable cause = failure;
+		while (cause.getCause() != null) {
+			cause = cause.getCause();
+		}
+		return KeyRules.printable((cause.getMessage() != null) ? cause.getMessage() : cause.getClass().getSimpleName());
+	}
+
+	@Override
+	public void completed(@Nullable Object answer, @Nullable Throwable failure, long sent, long received) {
+		this.observer.asked(name(), received - sent, failure);
+		if (answer instanceof TimedReply timed) {
+			this.votingRight.observe(timed, sent, received);
+		}
+		if (failure == null) {
+			answered();
+		}
+		else if (ErrorReplyException.isAnswer(failure)) {
+			answered();
+			logOutage("refuses locks", describe(failure));
 		}
 		else {
+			this.lastFailure = describe(failure);
+			missed();
+		}
+	}
+
+	@Override
+	public void missed() {
+		this.silentSince = (this.silentSince != null) ? this.silentSince : this.clocks.now();
+		boolean tolerated = ++this.misses < MISSES_TO_SUSPEND || silence().compareTo(TOLERATED_SILENCE) < 0;
+		if (!tolerated && !this.suspended && !this.closed) {
+			this.suspended = true;
+			logOutage("is suspended", suspensionReason());
+			this.channel.clear(suspensionReason());
+		}
+	}
+
+	private void answered() {
+		this.misses = 0;
+		this.silentSince = null;
+		this.lastFailure = null;
+		if (this.suspended) {
+			this.suspended = false;
 			this.pendingReleases.retry();
-			if (this.outage.isQuiet()) {
-				rehearse().thenAccept((reply) -> {
-					if (reply instanceof Granted || reply instanceof NewMaster) {
-						this.outage.succeeded();
-					}
-				});
-			}
+		}
+	}
+
+	private boolean refusedSinceSuspended(Consumer<AcquireReply> callback) {
+		if (this.suspended) {
+			NotAsked reply = new NotAsked(suspensionReason(), silence());
+			this.loop.execute(() -> callback.accept(reply));
+		}
+		return this.suspended;
+	}
+
+	private Duration silence() {
+		return (this.silentSince != null) ? this.silentSince.until(this.clocks.now()) : Duration.ZERO;
+	}
+
+	private String suspensionReason() {
+		String reason = "no answer for " + silence().toMillis() + " ms";
+		return (this.lastFailure != null) ? reason + ", last failure: " + this.lastFailure : reason;
+	}
+
+	public boolean isSuspended() {
+		return this.suspended;
+	}
+
+	/**
+	 * Return whether requests to this master fail, rather than time out.
+	 */
+	public boolean isUnreachable() {
+		return this.lastFailure != null;
+	}
+
+	/**
+	 * Do what is due regularly: ping this master if it is suspended. Otherwise, retry
+	 * unconfirmed releases, and check whether an outage is over.
+	 */
+	public void maintain() {
+		if (this.suspended) {
+			this.node.ping().whenComplete((pong, failure) -> this.loop.execute(() -> pinged(failure)));
+			return;
+		}
+		this.pendingReleases.retry();
+		if (this.outage.isQuiet()) {
+			rehearse((reply) -> {
+				if (reply instanceof Granted || reply instanceof NewMaster) {
+					this.outage.succeeded();
+				}
+			});
+		}
+	}
+
+	private void pinged(@Nullable Throwable failure) {
+		if (failure == null || ErrorReplyException.isAnswer(failure)) {
+			answered();
+		}
+		else if (this.suspended) {
+			this.lastFailure = describe(failure);
 		}
 	}
 
@@ -129,221 +365,14 @@ public final class Master {
 	}
 
 	/**
-	 * Create the masters of a quorum.
-	 * @param nodes all configured masters, reachable or not
-	 * @return the masters, in the same order
-	 * @throws IllegalArgumentException if there are no nodes
+	 * Send all waiting requests and unconfirmed releases at once, since the connection
+	 * will soon be closed.
+	 * @param callback runs when the master has executed them, since it answers in order
 	 */
-	public static List<Master> ofAll(Collection<? extends LockNode> nodes, Duration nodeTimeout, Clocks clocks,
-			Timer timer, MasterObserver observer) {
-		if (nodes.isEmpty()) {
-			throw new IllegalArgumentException("'nodes' must not be empty: there is no master to ask");
-		}
-		return nodes.stream().map((node) -> new Master(node, nodeTimeout, clocks, timer, observer)).toList();
-	}
-
-	/**
-	 * Set how to find out whether this process requests more locks than the masters can
-	 * grant.
-	 */
-	public void setOverloaded(BooleanSupplier overloaded) {
-		this.overloaded = overloaded;
-	}
-
-	/**
-	 * Set the time that requests to this master contain.
-	 * @param agreedTime returns the time on which the masters agree, in microseconds
-	 * since the epoch, or zero if it is unknown
-	 */
-	public void setAgreedTime(LongSupplier agreedTime) {
-		this.node.setAgreedTime(agreedTime);
-	}
-
-	public String name() {
-		return this.node.name();
-	}
-
-	public VotingRight votingRight() {
-		return this.votingRight;
-	}
-
-	/**
-	 * Request a lock.
-	 * @param proposal the fencing token to store, in microseconds since the epoch; the
-	 * master stores a larger one if it has stored one that is not smaller
-	 * @param late handles a reply or failure that arrives after the node timeout
-	 * @return the reply, which fails after the node timeout, counted from when the master
-	 * can work on the request, or if the request waited for too long to be sent
-	 */
-	public CompletionStage<AcquireReply> acquire(LockRequest request, long proposal,
-			BiConsumer<@Nullable AcquireReply, @Nullable Throwable> late) {
-		if (this.health.isSuspended()) {
-			return CompletableFuture.completedStage(this.health.notAsked());
-		}
-		return this.channel.send(request, observed(
-				() -> this.votingRight.sendAndCheckClock(() -> this.node.acquire(withClockMargin(request), proposal))),
-				late);
-	}
-
-	// slightly longer than the lease: processes do not notice small steps of this
-	// master's clock
-	private LockRequest withClockMargin(LockRequest request) {
-		return request.withLease(request.lease().plus(this.nodeTimeout));
-	}
-
-	public CompletionStage<AcquireReply> inspect(List<String> keys) {
-		return query(() -> this.node.inspect(keys));
-	}
-
-	/**
-	 * Ask for the state of this master. A master with data replies even if it rejects
-	 * writes.
-	 * @param late handles a reply or failure that arrives after the node timeout
-	 * @return a stage of the reply, as for {@link #inspect}
-	 */
-	public CompletionStage<AcquireReply> inspectState(BiConsumer<@Nullable AcquireReply, @Nullable Throwable> late) {
-		return query(() -> this.node.inspect(ANY_KEY), late);
-	}
-
-	/**
-	 * Check whether this master would grant a free lock now.
-	 * @return a stage of the reply; {@code Granted} means that the master would grant it
-	 */
-	public CompletionStage<AcquireReply> rehearse() {
-		return query(this.node::rehearse);
-	}
-
-	private CompletionStage<AcquireReply> query(Supplier<CompletionStage<TimedReply>> request) {
-		return query(request, (answer, failure) -> {
-		});
-	}
-
-	private CompletionStage<AcquireReply> query(Supplier<CompletionStage<TimedReply>> request,
-			BiConsumer<@Nullable AcquireReply, @Nullable Throwable> late) {
-		return this.health.isSuspended() ? CompletableFuture.completedStage(this.health.notAsked())
-				: this.channel.sendUrgent(NO_LEASE, observed(() -> this.votingRight.sendAndCheckClock(request)), late);
-	}
-
-	public CompletionStage<Boolean> confirm(LockRequest request, long token) {
-		return sendUrgent(request, () -> this.node.confirm(request, token));
-	}
-
-	/**
-	 * Renew a lease.
-	 * @param confirmed runs when this master has renewed the lease, even after the node
-	 * timeout
-	 * @return whether the lease was renewed, or {@code null} if this master does not vote
-	 * at the moment; fails after the node timeout
-	 */
-	public CompletionStage<Boolean> extend(LockRequest request, Runnable confirmed) {
-		return sendUrgent(request, () -> this.node.extend(withClockMargin(request)).thenApply((extended) -> {
-			if (Boolean.TRUE.equals(extended)) {
-				confirmed.run();
-			}
-			return extended;
-		}));
-	}
-
-	/**
-	 * Scan for locks, without flow control.
-	 */
-	public CompletionStage<LockScan> scan(String cursor) {
-		return this.node.scan(cursor);
-	}
-
-	/**
-	 * Release a lock, and leave its queue. A request for it that has not been sent yet is
-	 * withdrawn instead.
-	 * @param request the request that acquired the lock, or was refused
-	 * @param unanswered the number of unanswered requests that may acquire it
-	 * @param stayQueued whether the process is still waiting for the lock, and keeps its
-	 * place in the queue
-	 * @return a stage that completes when the lock is released
-	 */
-	public CompletionStage<Boolean> release(LockRequest request, int unanswered, boolean stayQueued) {
-		if (this.channel.withdraw(request.owner()) && unanswered == 1) {
-			return CompletableFuture.completedStage(true);
-		}
-		return sendUrgent(request, () -> this.node.release(request, unanswered, stayQueued).thenApply((released) -> {
-			this.pendingReleases.confirmed(request.owner());
-			return released;
-		}));
-	}
-
-	/**
-	 * Release a lock with the next {@link #maintain()}, or once this master answers again
-	 * if it is suspended. Retry until it confirms the release.
-	 * @param request the request whose release was not confirmed, with the longest lease
-	 * that a renewal may have requested
-	 */
-	public void releaseLater(LockRequest request) {
-		// the process may be waiting for the lock again
-		this.pendingReleases.add(withClockMargin(request).withTicket(0));
-	}
-
-	/**
-	 * Restore a lock on this master, which lacks it: acquire it again, regardless of the
-	 * queues, and with the same fencing token. A master that does not vote refuses. It
-	 * would count at the next renewal, but may have lost a grant to another owner.
-	 * @param request the request that acquired the lock
-	 * @param token the fencing token of the lease
-	 * @param late handles a reply or failure that arrives after the node timeout
-	 * @return the reply, which fails after the node timeout
-	 */
-	public CompletionStage<AcquireReply> repair(LockRequest request, long token,
-			BiConsumer<@Nullable AcquireReply, @Nullable Throwable> late) {
-		LockRequest again = withClockMargin(request).withTicket(0).withTokens(0);
-		return this.channel.sendUrgent(request,
-				observed(() -> this.votingRight.sendAndCheckClock(() -> this.node.acquire(again, token))), late);
-	}
-
-	public CompletionStage<Boolean> breakLock(String key) {
-		return sendUrgent(() -> this.node.breakLock(key));
-	}
-
-	<T> CompletionStage<T> sendUrgent(Supplier<CompletionStage<T>> operation) {
-		return sendUrgent(NO_LEASE, operation);
-	}
-
-	private <T> CompletionStage<T> sendUrgent(LockRequest request, Supplier<CompletionStage<T>> operation) {
-		return this.channel.sendUrgent(request, observed(operation), (answer, failure) -> {
-		});
-	}
-
-	public Timer.Cancellable subscribe(List<String> keys, String process, Runnable subscribed, IntConsumer free) {
-		return this.node.subscribe(keys, process, subscribed, free);
-	}
-
-	/**
-	 * Wait until this master has executed all earlier requests.
-	 * @return a stage that completes when the master answers; fails after the node
-	 * timeout
-	 */
-	public CompletionStage<@Nullable Void> awaitEarlierRequests() {
-		return this.channel.send(new LockRequest(ANY_KEY, "ping " + this.pings.incrementAndGet(), NO_LEASE.lease()),
-				this.node::ping, (answer, failure) -> {
-				});
-	}
-
-	public boolean isSuspended() {
-		return this.health.isSuspended();
-	}
-
-	/**
-	 * Return whether requests to this master fail, rather than time out.
-	 * @return whether this master is unreachable
-	 */
-	public boolean isUnreachable() {
-		return this.health.isUnreachable();
-	}
-
-	/**
-	 * Send all further requests immediately, since the connection will soon be closed,
-	 * and retry releases for the last time.
-	 */
-	public void sendWithoutLimit() {
+	public void drain(Consumer<@Nullable Boolean> callback) {
 		this.channel.sendWithoutLimit();
 		this.pendingReleases.retryForTheLastTime();
+		this.channel.send(NO_LOCK, this.node::ping, (pong, failure) -> callback.accept(failure == null));
 	}
 
 	/**
@@ -352,29 +381,6 @@ public final class Master {
 	public void close() {
 		this.closed = true;
 		this.channel.close();
-	}
-
-	boolean isClosed() {
-		return this.closed;
-	}
-
-	private <T> Supplier<CompletionStage<T>> observed(Supplier<CompletionStage<T>> operation) {
-		return () -> observe(operation.get(), this.clocks.nanoTime());
-	}
-
-	private <T> CompletionStage<T> observe(CompletionStage<T> stage, long sent) {
-		return stage.whenComplete((value, failure) -> {
-			this.observer.asked(name(), this.clocks.nanoTime() - sent, failure);
-			if (ErrorReplyException.isAnswer(failure)) {
-				this.health.answered();
-				if (failure != null) {
-					logOutage("refuses locks", RequestFailures.describe(failure));
-				}
-			}
-			else {
-				this.health.failed(failure);
-			}
-		});
 	}
 
 }

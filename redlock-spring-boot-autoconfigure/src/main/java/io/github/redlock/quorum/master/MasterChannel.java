@@ -16,11 +16,10 @@
 
 package io.github.redlock.quorum.master;
 
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -28,132 +27,99 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.github.redlock.quorum.time.Clocks;
-import io.github.redlock.quorum.time.Timer;
+import io.github.redlock.quorum.time.EventLoop;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends requests to one master, with flow control. Only a few messages are unanswered at
  * any time. Further requests wait here and are then sent in one message, as in the group
  * commit of a database. Urgent requests, such as renewals and releases, overtake the
- * others. If nothing is unanswered, a request is sent as soon as the thread that sends it
- * is free.
- * <p>
- * Answers are completed by the thread that reads the replies, also after a timeout. A
- * request that is not sent fails on the thread that finds this out.
+ * others.
  * <p>
  * The node timeout of a message begins when the master can work on it: when it is sent,
  * or when the message before it is answered. Pauses of this process do not count, since
  * an answer may already have arrived.
+ * <p>
+ * The callback of a request runs as a later task of the event loop. After a timeout, it
+ * runs a second time if the answer still arrives.
  */
 final class MasterChannel {
 
-	private static final Logger logger = System.getLogger(Master.class.getName());
-
 	/** How many node timeouts a request that is not urgent may wait before it is sent. */
 	private static final int MAX_WAIT = 10;
-
-	private static final String CLOSED = "the application is shutting down";
 
 	/** Divides the node timeout into the intervals at which timeouts are checked. */
 	private static final int CHECKS_PER_TIMEOUT = 5;
 
 	private final LockNode node;
 
-	private final Duration nodeTimeout;
+	private final long nodeTimeout;
 
 	private final Clocks clocks;
 
-	private final Timer timer;
+	private final EventLoop loop;
 
-	private final BooleanSupplier overloaded;
+	private final Listener listener;
 
-	private final Runnable onTimeout;
-
-	// guarded by this
-	private final Queue<PendingRequest<?>> urgent = new ArrayDeque<>();
-
-	/** The requests that are not urgent, by their owner. Guarded by this. */
-	private final Map<String, PendingRequest<?>> ordinary = new LinkedHashMap<>();
-
-	// guarded by this
-	private final Deque<Message> unanswered = new ArrayDeque<>();
-
-	// guarded by this
 	private final CongestionControl congestion;
 
-	// guarded by this
-	private boolean unlimited;
+	private final Queue<Request<?>> urgent = new ArrayDeque<>();
 
-	// writes guarded by this
-	private volatile boolean closed;
+	/** The requests that are not urgent, by their owner. */
+	private final Map<String, Request<?>> ordinary = new LinkedHashMap<>();
 
-	/** Whether messages are being sent, so that the order is kept. Guarded by this. */
-	private boolean sending;
+	private final Deque<Message> unanswered = new ArrayDeque<>();
 
-	/** Whether a check for timeouts is scheduled. Guarded by this. */
+	private boolean closed;
+
+	private boolean flushScheduled;
+
 	private boolean checkScheduled;
 
-	/** The time in nanoseconds that this process was not paused. Guarded by this. */
+	/** The time in nanoseconds that this process was not paused. */
 	private long awake;
 
-	/** When {@code awake} was last updated, by the monotonic clock. Guarded by this. */
+	/** When {@code awake} was last updated, by the monotonic clock. */
 	private long updated;
 
-	/**
-	 * Create a channel.
-	 * @param overloaded returns whether this process requests more than the masters can
-	 * answer
-	 * @param onTimeout runs after a message was not answered in time
-	 */
-	MasterChannel(LockNode node, Duration nodeTimeout, Clocks clocks, Timer timer, BooleanSupplier overloaded,
-			Runnable onTimeout) {
+	MasterChannel(LockNode node, Duration nodeTimeout, Clocks clocks, EventLoop loop, CongestionControl congestion,
+			Listener listener) {
 		this.node = node;
-		this.nodeTimeout = nodeTimeout;
-		this.congestion = new CongestionControl(nodeTimeout);
+		this.nodeTimeout = nodeTimeout.toNanos();
 		this.clocks = clocks;
-		this.timer = timer;
-		this.overloaded = overloaded;
-		this.onTimeout = onTimeout;
+		this.loop = loop;
+		this.congestion = congestion;
+		this.listener = listener;
 	}
 
 	/**
-	 * Send a request as soon as possible, before those that are not urgent.
-	 * @param operation sends the request
-	 * @param late handles an answer that arrives after the timeout
-	 * @return the answer, which fails with a {@link TimeoutException} after the timeout
+	 * Send a request before those that are not urgent.
+	 * @param operation calls the node
+	 * @param callback receives the answer, a {@link TimeoutException}, a
+	 * {@link NotSentException} if the request is never sent, or another failure
 	 */
-	<T> CompletionStage<T> sendUrgent(LockRequest request, Supplier<CompletionStage<T>> operation,
-			BiConsumer<@Nullable T, @Nullable Throwable> late) {
-		PendingRequest<T> call = new PendingRequest<>(operation, late, request.keys().size(),
-				this.clocks.nanoTime() + request.lease().toNanos());
-		synchronized (this) {
-			this.urgent.add(call);
-		}
-		send();
-		return call.answer();
+	<T> void sendUrgent(LockRequest request, Supplier<CompletionStage<T>> operation,
+			BiConsumer<@Nullable T, @Nullable Throwable> callback) {
+		this.urgent.add(new Request<>(request, operation, callback, request.lease().toNanos()));
+		scheduleFlush();
 	}
 
 	/**
-	 * Send a request after all that were made before.
-	 * @param request what is requested, by a new owner
-	 * @return the answer, as for {@link #sendUrgent}
+	 * Send the request of a new owner after all others, otherwise like
+	 * {@link #sendUrgent}.
 	 */
-	<T> CompletionStage<T> send(LockRequest request, Supplier<CompletionStage<T>> operation,
-			BiConsumer<@Nullable T, @Nullable Throwable> late) {
-		long longest = Math.min(request.lease().toNanos(), MAX_WAIT * this.nodeTimeout.toNanos());
-		PendingRequest<T> call = new PendingRequest<>(operation, late, request.keys().size(),
-				this.clocks.nanoTime() + longest);
-		synchronized (this) {
-			this.ordinary.put(request.owner(), call);
-		}
-		send();
-		return call.answer();
+	<T> void send(LockRequest request, Supplier<CompletionStage<T>> operation,
+			BiConsumer<@Nullable T, @Nullable Throwable> callback) {
+		long maxWait = Math.min(request.lease().toNanos(), MAX_WAIT * this.nodeTimeout);
+		this.ordinary.put(request.owner(), new Request<>(request, operation, callback, maxWait));
+		scheduleFlush();
 	}
 
 	/**
@@ -161,14 +127,11 @@ final class MasterChannel {
 	 * @return whether the request will never be sent
 	 */
 	boolean withdraw(String owner) {
-		PendingRequest<?> call;
-		synchronized (this) {
-			call = this.ordinary.remove(owner);
+		Request<?> request = this.ordinary.remove(owner);
+		if (request != null) {
+			request.fail(new NotSentException("not needed any more"));
 		}
-		if (call != null) {
-			call.fail(new NotSentException("not needed any more"));
-		}
-		return call != null;
+		return request != null;
 	}
 
 	/**
@@ -176,213 +139,237 @@ final class MasterChannel {
 	 * @param reason why they are not sent
 	 */
 	void clear(String reason) {
-		List<PendingRequest<?>> waiting;
-		synchronized (this) {
-			waiting = new ArrayList<>(this.urgent);
-			waiting.addAll(this.ordinary.values());
-			this.urgent.clear();
-			this.ordinary.clear();
+		drop(reason, (request) -> true);
+	}
+
+	// only from the heads of the queues: an outdated request further back may be sent
+	private void drop(String reason, Predicate<Request<?>> condition) {
+		for (Collection<Request<?>> queue : List.of(this.urgent, this.ordinary.values())) {
+			for (Iterator<Request<?>> waiting = queue.iterator(); waiting.hasNext();) {
+				Request<?> request = waiting.next();
+				if (!condition.test(request)) {
+					break;
+				}
+				waiting.remove();
+				request.fail(new NotSentException(reason));
+			}
 		}
-		waiting.forEach((call) -> call.fail(new NotSentException(reason)));
 	}
 
 	/**
-	 * Send all requests from now on immediately.
+	 * Send all requests from now on without waiting for answers.
 	 */
 	void sendWithoutLimit() {
-		synchronized (this) {
-			this.unlimited = true;
-		}
-		send();
+		this.congestion.removeWindow();
+		scheduleFlush();
 	}
 
 	/**
-	 * Fail all requests that are unanswered or made later, since timeouts are no longer
-	 * checked.
+	 * Fail all requests that are unanswered or made later.
 	 */
 	void close() {
-		List<Message> remaining;
-		synchronized (this) {
-			this.closed = true;
-			remaining = List.copyOf(this.unanswered);
+		this.closed = true;
+		this.unanswered.forEach(Message::timeOut);
+		this.unanswered.clear();
+		scheduleFlush();
+	}
+
+	// after the tasks that are already waiting, so that their requests travel together
+	private void scheduleFlush() {
+		if (!this.flushScheduled && !(this.urgent.isEmpty() && this.ordinary.isEmpty())) {
+			this.loop.execute(this::flush);
+			this.flushScheduled = true;
 		}
-		remaining.forEach((message) -> message.fail(noAnswer()));
-		clear(CLOSED);
 	}
 
-	private TimeoutException noAnswer() {
-		return new TimeoutException("no answer within " + this.nodeTimeout.toMillis() + " ms");
-	}
-
-	private void send() {
+	private void flush() {
+		this.flushScheduled = false;
 		if (this.closed) {
-			clear(CLOSED);
+			clear("the application is shutting down");
+		}
+		long now = this.clocks.nanoTime();
+		drop("the request waited for too long", (request) -> now - request.deadline > 0);
+		while (this.unanswered.size() < this.congestion.window()
+				&& !(this.urgent.isEmpty() && this.ordinary.isEmpty())) {
+			if (!this.checkScheduled) {
+				this.updated = now;
+			}
+			Message message = new Message(now);
+			message.fill(this.urgent.iterator());
+			message.fill(this.ordinary.values().iterator());
+			this.unanswered.add(message);
+			scheduleCheck();
+			this.node.batch(() -> message.requests.forEach((request) -> request.send(message)));
+		}
+	}
+
+	private void completed(Message message, boolean answered) {
+		message.answered &= answered;
+		if (++message.completed < message.requests.size()) {
 			return;
 		}
-		// first, since nobody would reset 'sending' after an OutOfMemoryError
-		List<PendingRequest<?>> outdated = new ArrayList<>();
-		Runnable task = () -> sendMessages(outdated);
-		synchronized (this) {
-			if (this.sending || (this.urgent.isEmpty() && this.ordinary.isEmpty())) {
-				return;
-			}
-			this.sending = true;
+		long now = awakeUntil(this.clocks.nanoTime());
+		if (message.answered) {
+			this.congestion.answered(now - message.awakeAtSending, now - message.timeoutStart);
 		}
-		try {
-			this.node.runOnSender(task);
+		boolean first = (this.unanswered.peek() == message);
+		this.unanswered.remove(message);
+		if (first && !this.unanswered.isEmpty()) {
+			this.unanswered.peek().timeoutStart = now;
 		}
-		catch (RuntimeException | Error ex) {
-			stopSending();
-			throw ex;
-		}
+		scheduleFlush();
 	}
 
-	// throws nothing, since the caller would reset 'sending' for another thread
-	private void sendMessages(List<PendingRequest<?>> outdated) {
-		try {
-			for (Message next = next(outdated); next != null; next = next(outdated)) {
-				this.node.batch(next::send);
-			}
-		}
-		catch (RuntimeException | Error ex) {
-			stopSending();
-			logger.log(Level.WARNING, "Requests to the master " + this.node.name() + " could not be sent", ex);
-		}
-		outdated.forEach((call) -> call.fail(new NotSentException("the request waited for too long")));
-	}
-
-	private synchronized void stopSending() {
-		this.sending = false;
-	}
-
-	// returns null, and stops sending, if nothing can be sent now
-	private synchronized @Nullable Message next(List<PendingRequest<?>> outdated) {
-		long now = this.clocks.nanoTime();
-		List<PendingRequest<?>> calls = new ArrayList<>();
-		removeOutdated(now, outdated);
-		if (!this.closed && hasRoom()) {
-			int keys = drain(this.urgent.iterator(), 0, calls);
-			drain(this.ordinary.values().iterator(), keys, calls);
-		}
-		if (calls.isEmpty()) {
-			scheduleCheck();
-			stopSending();
-			return null;
-		}
-		if (!this.checkScheduled) {
-			this.updated = now;
-		}
-		Message message = new Message(calls, awakeUntil(now), this::completed);
-		this.unanswered.add(message);
-		scheduleCheck();
-		return message;
-	}
-
-	// called under the lock
-	private boolean hasRoom() {
-		return this.unlimited || this.unanswered.size() < this.congestion.window(this.overloaded.getAsBoolean());
-	}
-
-	// ordinary requests become outdated in their order
-	private void removeOutdated(long now, List<PendingRequest<?>> outdated) {
-		for (Iterator<PendingRequest<?>> waiting = this.ordinary.values().iterator(); waiting.hasNext();) {
-			PendingRequest<?> call = waiting.next();
-			if (!call.isOutdated(now)) {
-				break;
-			}
-			waiting.remove();
-			outdated.add(call);
-		}
-		while (!this.urgent.isEmpty() && this.urgent.peek().isOutdated(now)) {
-			outdated.add(this.urgent.remove());
-		}
-	}
-
-	private int drain(Iterator<PendingRequest<?>> waiting, int keysBefore, List<PendingRequest<?>> calls) {
-		int keys = keysBefore;
-		while (waiting.hasNext() && keys < this.congestion.largestMessage()) {
-			PendingRequest<?> call = waiting.next();
-			keys += call.keys();
-			waiting.remove();
-			calls.add(call);
-		}
-		return keys;
-	}
-
-	// a late check shows that this process was paused; called under the lock
+	// a late check shows that this process was paused
 	private long awakeUntil(long now) {
-		return this.awake + Math.min(now - this.updated, 2 * this.nodeTimeout.toNanos() / CHECKS_PER_TIMEOUT);
+		return this.awake + Math.min(now - this.updated, 2 * this.nodeTimeout / CHECKS_PER_TIMEOUT);
 	}
 
-	private void check() {
-		boolean overdue;
-		synchronized (this) {
-			// first, so that the next request starts a new check if this one fails
-			this.checkScheduled = false;
-			long now = this.clocks.nanoTime();
-			this.awake = awakeUntil(now);
-			this.updated = now;
-			overdue = isOverdue();
-			if (!overdue) {
-				scheduleCheck();
-			}
-		}
-		if (overdue) {
-			this.node.afterPendingReplies(this::timeOut);
-		}
-		else {
-			send();
-		}
-	}
-
-	// called under the lock
-	private boolean isOverdue() {
+	private long timeLeft() {
 		Message first = this.unanswered.peek();
-		return first != null && this.awake - first.since() >= this.nodeTimeout.toNanos();
+		return (first != null) ? this.nodeTimeout - (this.awake - first.timeoutStart) : Long.MAX_VALUE;
 	}
 
-	// called under the lock
 	private void scheduleCheck() {
-		Message first = this.unanswered.peek();
-		if (first != null && !this.checkScheduled) {
-			long left = this.nodeTimeout.toNanos() - (this.awake - first.since());
-			long pause = Math.min(left, this.nodeTimeout.toNanos() / CHECKS_PER_TIMEOUT);
-			this.timer.schedule(this::check, Duration.ofNanos(Math.max(0, pause)));
+		if (!this.unanswered.isEmpty() && !this.checkScheduled) {
+			long pause = Math.min(timeLeft(), this.nodeTimeout / CHECKS_PER_TIMEOUT);
+			this.loop.schedule(this::check, Duration.ofNanos(Math.max(0, pause)));
 			this.checkScheduled = true;
 		}
 	}
 
-	private void timeOut() {
-		List<Message> overdue = new ArrayList<>();
-		synchronized (this) {
-			while (isOverdue()) {
-				overdue.add(this.unanswered.remove());
-			}
-			if (!overdue.isEmpty()) {
-				this.congestion.slowDown();
-			}
-			scheduleCheck();
+	// fails only what the previous check found overdue: replies were read in between
+	private void check() {
+		this.checkScheduled = false;
+		if (timeLeft() <= 0) {
+			this.congestion.slowDown();
 		}
-		for (Message message : overdue) {
-			this.onTimeout.run();
-			message.fail(noAnswer());
+		while (timeLeft() <= 0) {
+			this.listener.missed();
+			this.unanswered.remove().timeOut();
 		}
-		send();
+		long now = this.clocks.nanoTime();
+		this.awake = awakeUntil(now);
+		this.updated = now;
+		scheduleCheck();
+		scheduleFlush();
 	}
 
-	private void completed(Message message) {
-		synchronized (this) {
-			long now = awakeUntil(this.clocks.nanoTime());
-			if (message.isAnswered()) {
-				this.congestion.answered(now - message.sent(), now - message.since());
-			}
-			boolean first = (this.unanswered.peek() == message);
-			this.unanswered.remove(message);
-			if (first && !this.unanswered.isEmpty()) {
-				this.unanswered.peek().restartTimeout(now);
+	/**
+	 * Learns how the master responds.
+	 */
+	interface Listener {
+
+		/**
+		 * Called when the node has completed a request, even after its timeout.
+		 * @param sent when the request was sent, by the monotonic clock
+		 * @param received when it was completed, by the same clock
+		 */
+		void completed(@Nullable Object answer, @Nullable Throwable failure, long sent, long received);
+
+		/**
+		 * Called when a message was not answered in time.
+		 */
+		void missed();
+
+	}
+
+	/**
+	 * Requests that are sent together.
+	 */
+	private final class Message {
+
+		private final List<Request<?>> requests = new ArrayList<>();
+
+		private final long sent;
+
+		private final long awakeAtSending;
+
+		private long timeoutStart;
+
+		private int keys;
+
+		private int completed;
+
+		private boolean answered = true;
+
+		Message(long sent) {
+			this.sent = sent;
+			this.awakeAtSending = awakeUntil(sent);
+			this.timeoutStart = this.awakeAtSending;
+		}
+
+		void fill(Iterator<Request<?>> waiting) {
+			while (waiting.hasNext() && this.keys < MasterChannel.this.congestion.largestMessage()) {
+				Request<?> request = waiting.next();
+				waiting.remove();
+				this.requests.add(request);
+				this.keys += request.keys;
 			}
 		}
-		send();
+
+		void timeOut() {
+			long millis = TimeUnit.NANOSECONDS.toMillis(MasterChannel.this.nodeTimeout);
+			TimeoutException timeout = new TimeoutException("no answer within " + millis + " ms");
+			this.requests.forEach((request) -> request.fail(timeout));
+		}
+
+	}
+
+	/**
+	 * A request that waits to be sent, or for its answer.
+	 */
+	private final class Request<T> {
+
+		private final Supplier<CompletionStage<T>> operation;
+
+		private final BiConsumer<@Nullable T, @Nullable Throwable> callback;
+
+		private final int keys;
+
+		private final long deadline;
+
+		private boolean done;
+
+		Request(LockRequest request, Supplier<CompletionStage<T>> operation,
+				BiConsumer<@Nullable T, @Nullable Throwable> callback, long maxWait) {
+			this.operation = operation;
+			this.callback = callback;
+			this.keys = request.keys().size();
+			this.deadline = MasterChannel.this.clocks.nanoTime() + maxWait;
+		}
+
+		void send(Message message) {
+			this.operation.get().whenComplete((answer, failure) -> {
+				long received = MasterChannel.this.clocks.nanoTime();
+				MasterChannel.this.loop.execute(() -> {
+					this.done = true;
+					MasterChannel.this.listener.completed(answer, failure, message.sent, received);
+					this.callback.accept(answer, failure);
+					completed(message, ErrorReplyException.isAnswer(failure));
+				});
+			});
+		}
+
+		void fail(Throwable failure) {
+			MasterChannel.this.loop.execute(() -> {
+				if (!this.done) {
+					this.callback.accept(null, failure);
+				}
+			});
+		}
+
+	}
+
+	/**
+	 * Reports that a request was not sent, and will not be.
+	 */
+	static final class NotSentException extends RuntimeException {
+
+		NotSentException(String reason) {
+			super(reason, null, false, false);
+		}
+
 	}
 
 }

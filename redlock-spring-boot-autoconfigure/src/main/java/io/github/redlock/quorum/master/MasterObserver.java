@@ -19,8 +19,8 @@ package io.github.redlock.quorum.master;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the requests to the masters. The engine's threads call it, so implementations
- * must be fast and must not throw.
+ * Measures the requests to the masters. The event loop calls it, so implementations must
+ * be fast and must not throw.
  *
  * @since 0.1.0
  */

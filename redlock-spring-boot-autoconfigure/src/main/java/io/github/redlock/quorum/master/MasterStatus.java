@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param name the master's name
  * @param condition whether the master votes, and if not, why
  * @param roundTrip the round trip of its answer, or {@code null} if it did not answer
- * @param reason why the master does not vote, or {@code null} if it votes
+ * @param reason what is wrong with the master, or {@code null} if it is up
  * @param clockAhead how far the clock of the master is ahead of the median of all,
  * negative if it is behind, or {@code null} if it is unknown
  * @since 0.1.0

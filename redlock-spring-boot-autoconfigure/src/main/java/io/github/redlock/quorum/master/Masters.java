@@ -19,7 +19,7 @@ package io.github.redlock.quorum.master;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-import io.github.redlock.quorum.time.Timer;
+import io.github.redlock.quorum.time.EventLoop;
 
 /**
  * Provides the configured masters, and the threads for their requests and callbacks.
@@ -34,10 +34,9 @@ public interface Masters extends AutoCloseable {
 	List<LockNode> nodes();
 
 	/**
-	 * Return the timer of these masters. It runs tasks on one of their threads, at most a
-	 * few milliseconds late.
+	 * Return the event loop for the engine. Its timer is at most a few milliseconds late.
 	 */
-	Timer timer();
+	EventLoop eventLoop();
 
 	/**
 	 * Return the executor for callbacks that depend on a lock.

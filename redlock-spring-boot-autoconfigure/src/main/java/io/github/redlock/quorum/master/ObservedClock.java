@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
  * process. Detects when it was set. As in Cristian's algorithm, each reply bounds the
  * offset between the two clocks by its round trip. Both run at nearly the same rate. A
  * larger change of the offset is therefore a step: the wall clock was set, or the
- * monotonic clock stood still. Thread-safe.
+ * monotonic clock stood still.
  */
 public final class ObservedClock {
 
 	/** The maximum drift between two clocks: 1 %. */
 	private static final int DRIFT_DIVISOR = 100;
 
-	/** The drift of synchronized clocks while this machine is suspended: 10 ppm. */
+	/** The drift of clocks while this machine is suspended: 10 ppm. */
 	private static final int SUSPENDED_DRIFT_DIVISOR = 100_000;
 
 	/** A smaller step does not matter: the validity of a lease allows for it. */
@@ -51,48 +51,32 @@ public final class ObservedClock {
 	 */
 	private static final long MAX_SILENCE_MICROS = TimeUnit.MINUTES.toMicros(1);
 
-	/** The offset to the monotonic clock, by all replies. Guarded by this. */
+	/** The offset to the monotonic clock, by all replies. */
 	private MicrosRange offset = MicrosRange.ZERO;
 
 	/**
 	 * The offset by the last reply alone. Unlike the other one, it does not assume that a
-	 * step shorter than the round trip was none. Guarded by this.
+	 * step shorter than the round trip was none.
 	 */
 	private MicrosRange observed = MicrosRange.ZERO;
 
-	/** The offset when this clock was last accepted. Guarded by this. */
+	/** The offset when this clock was last accepted. */
 	private MicrosRange accepted = MicrosRange.ZERO;
 
-	/**
-	 * When this clock was last accepted, by the monotonic clock in us. Guarded by this.
-	 */
+	/** When this clock was last accepted, by the monotonic clock in us. */
 	private long acceptedAt;
 
-	/**
-	 * When the last answered request was sent, by the monotonic clock in us. Guarded by
-	 * this.
-	 */
+	/** When the last answered request was sent, by the monotonic clock in us. */
 	private @Nullable Long lastSent;
 
-	/** The largest step since this clock was last accepted, in us. Guarded by this. */
+	/** The largest step since this clock was last accepted, in us. */
 	private long step;
 
-	/** The length of all these steps, in us. Guarded by this. */
+	/** The length of all these steps, in us. */
 	private long distance;
 
-	/**
-	 * When the last of these steps was detected, by the monotonic clock in ns. Guarded by
-	 * this.
-	 */
+	/** When the last of these steps was detected, by the monotonic clock in ns. */
 	private long detected;
-
-	/**
-	 * Forget everything, since the next reply comes from another server.
-	 */
-	synchronized void reset() {
-		this.lastSent = null;
-		accept();
-	}
 
 	/**
 	 * Record the time in a reply.
@@ -100,7 +84,7 @@ public final class ObservedClock {
 	 * @param received when the reply arrived, by the monotonic clock
 	 * @param time the time in the reply, in microseconds since the epoch
 	 */
-	public synchronized void replied(long sent, long received, long time) {
+	public void replied(long sent, long received, long time) {
 		this.observed = new MicrosRange(time - micros(received) - 1, time - micros(sent) + 1);
 		if (this.lastSent == null) {
 			this.offset = this.observed;
@@ -141,7 +125,7 @@ public final class ObservedClock {
 	 * Return the largest step since this clock was last accepted.
 	 * @return the step, negative if this clock was set back, or zero
 	 */
-	public synchronized Duration step() {
+	public Duration step() {
 		return Duration.of(this.step, ChronoUnit.MICROS);
 	}
 
@@ -150,7 +134,7 @@ public final class ObservedClock {
 	 * @param suspension for how long the monotonic clock stood still
 	 * @return the difference, or the largest step if they have cancelled each other out
 	 */
-	public synchronized Duration stepBeyond(MicrosRange suspension) {
+	public Duration stepBeyond(MicrosRange suspension) {
 		long difference = shift().middle() - suspension.middle();
 		return Duration.of((Math.abs(difference) > TOLERATED_MICROS) ? difference : this.step, ChronoUnit.MICROS);
 	}
@@ -158,7 +142,7 @@ public final class ObservedClock {
 	/**
 	 * Return whether this clock has made a step since it was last accepted.
 	 */
-	public synchronized boolean hasStepped() {
+	public boolean hasStepped() {
 		return this.step != 0;
 	}
 
@@ -166,7 +150,7 @@ public final class ObservedClock {
 	 * Return by how much the offset has changed since this clock was last accepted.
 	 * @return the bounds of the sum of all steps
 	 */
-	public synchronized MicrosRange shift() {
+	public MicrosRange shift() {
 		long drift = (this.lastSent != null) ? drift(this.acceptedAt, this.lastSent) : 0;
 		MicrosRange shift = this.observed.minus(this.accepted);
 		return shift.widen(drift + shift.magnitude() / SUSPENDED_DRIFT_DIVISOR);
@@ -178,7 +162,7 @@ public final class ObservedClock {
 	 * @param suspension for how long the monotonic clock stood still; negative if most
 	 * clocks were set back
 	 */
-	public synchronized boolean isExplainedBy(MicrosRange suspension) {
+	public boolean isExplainedBy(MicrosRange suspension) {
 		return shift().widen(TOLERATED_MICROS).overlaps(suspension)
 				&& this.distance <= suspension.magnitude() + TOLERATED_DISTANCE_MICROS;
 	}
@@ -187,14 +171,14 @@ public final class ObservedClock {
 	 * Return whether a step was detected after a given time.
 	 * @param nanos the time by the monotonic clock
 	 */
-	public synchronized boolean hasSteppedSince(long nanos) {
+	public boolean hasSteppedSince(long nanos) {
 		return this.step != 0 && this.detected - nanos > 0;
 	}
 
 	/**
 	 * Forget the steps so far, and compare further replies with the current offset.
 	 */
-	public synchronized void accept() {
+	public void accept() {
 		this.accepted = this.offset;
 		this.acceptedAt = (this.lastSent != null) ? this.lastSent : 0;
 		this.step = 0;
@@ -206,7 +190,7 @@ public final class ObservedClock {
 	 * still.
 	 * @param suspension for how long it stood still; zero if it did not
 	 */
-	public synchronized void accept(MicrosRange suspension) {
+	public void accept(MicrosRange suspension) {
 		if (this.lastSent != null) {
 			// replies during the suspension are less accurate
 			this.offset = this.observed
@@ -220,7 +204,7 @@ public final class ObservedClock {
 	 * last reply.
 	 * @param suspension for how long it stood still
 	 */
-	public synchronized void advance(MicrosRange suspension) {
+	public void advance(MicrosRange suspension) {
 		this.offset = this.offset.plus(suspension);
 		this.observed = this.observed.plus(suspension);
 		this.accepted = this.accepted.plus(suspension);
@@ -232,7 +216,7 @@ public final class ObservedClock {
 	 * @return microseconds since the epoch, or {@code null} if the master has not replied
 	 * in the last minute
 	 */
-	public synchronized @Nullable Long at(long now) {
+	public @Nullable Long at(long now) {
 		boolean known = (this.lastSent != null && micros(now) - this.lastSent <= MAX_SILENCE_MICROS);
 		return known ? micros(now) + this.offset.middle() : null;
 	}

@@ -24,19 +24,19 @@ import java.util.Set;
 
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.Moment;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Logs when something fails, and when it works again. In between, each kind of failure is
- * logged as a warning once, and then at debug level. Thread-safe.
+ * logged as a warning once, and then at debug level.
  */
 public final class OutageLogger {
 
 	private static final Logger logger = System.getLogger(OutageLogger.class.getName());
 
-	private final Clocks clocks;
+	/** The time without failures before a success ends the outage. */
+	private static final Duration QUIET = Duration.ofSeconds(5);
 
-	private final Duration quiet;
+	private final Clocks clocks;
 
 	private final Level level;
 
@@ -44,26 +44,21 @@ public final class OutageLogger {
 
 	private final String recovered;
 
-	/** The kinds of failures that were logged as a warning. Guarded by this. */
+	/** The kinds of failures in the current outage. */
 	private final Set<String> warned = new HashSet<>();
 
-	// guarded by this
-	private @Nullable Moment lastFailure;
+	private Moment firstFailure = new Moment(0, 0);
 
-	// writes guarded by this
-	private volatile @Nullable Moment start;
+	private Moment lastFailure = this.firstFailure;
 
 	/**
 	 * Create a logger.
-	 * @param quiet the time without failures before a success ends the outage
 	 * @param level the level at which the end is logged
-	 * @param until names the end in the message about a failure, such as "the quorum
-	 * recovers"
-	 * @param recovered the message about the end, such as "The quorum has recovered"
+	 * @param until names the end in the message about a failure
+	 * @param recovered the message about the end
 	 */
-	public OutageLogger(Clocks clocks, Duration quiet, Level level, String until, String recovered) {
+	public OutageLogger(Clocks clocks, Level level, String until, String recovered) {
 		this.clocks = clocks;
-		this.quiet = quiet;
 		this.level = level;
 		this.until = until;
 		this.recovered = recovered;
@@ -74,42 +69,25 @@ public final class OutageLogger {
 	 * @param kind the kind of failure, the same for messages that differ in details only
 	 */
 	public void failed(String kind, String message) {
-		boolean first;
-		synchronized (this) {
-			first = this.warned.add(kind);
-			this.lastFailure = this.clocks.now();
-			this.start = (this.start != null) ? this.start : this.lastFailure;
-		}
-		logger.log(first ? Level.WARNING : Level.DEBUG,
-				message + ". Further failures are logged at DEBUG until " + this.until);
+		this.lastFailure = this.clocks.now();
+		this.firstFailure = this.warned.isEmpty() ? this.lastFailure : this.firstFailure;
+		logger.log(this.warned.add(kind) ? Level.WARNING : Level.DEBUG,
+				() -> message + ". Further failures are logged at DEBUG until " + this.until);
 	}
 
 	public void succeeded() {
-		if (this.start != null) {
-			endIfQuiet();
+		if (isQuiet()) {
+			this.warned.clear();
+			long millis = this.firstFailure.until(this.clocks.now()).toMillis();
+			logger.log(this.level, this.recovered + ", " + millis + " ms after the first failure");
 		}
 	}
 
 	/**
-	 * Return whether a success would end an outage now.
-	 * @return {@code false} if there is none, or if it has failed too recently
+	 * Return whether there is an outage that a success would end now.
 	 */
-	synchronized boolean isQuiet() {
-		return this.start != null && this.lastFailure != null
-				&& this.lastFailure.until(this.clocks.now()).compareTo(this.quiet) >= 0;
-	}
-
-	private void endIfQuiet() {
-		Duration length;
-		synchronized (this) {
-			if (this.start == null || !isQuiet()) {
-				return;
-			}
-			length = this.start.until(this.clocks.now());
-			this.start = null;
-			this.warned.clear();
-		}
-		logger.log(this.level, this.recovered + ", " + length.toMillis() + " ms after the first failure");
+	boolean isQuiet() {
+		return !this.warned.isEmpty() && this.lastFailure.until(this.clocks.now()).compareTo(QUIET) >= 0;
 	}
 
 }

@@ -16,17 +16,19 @@
 
 package io.github.redlock.quorum.master;
 
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 import io.github.redlock.quorum.time.Clocks;
-import io.github.redlock.quorum.time.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The releases that a master has not confirmed yet. They are retried until it confirms
- * them, or rejects them for as long as their lease. Thread-safe.
+ * them, or rejects them for as long as their lease.
  */
 final class PendingReleases {
 
@@ -35,36 +37,39 @@ final class PendingReleases {
 	/** Limits how long the retries delay a renewal. */
 	private static final int BATCH_SIZE = 64;
 
-	/** A number of unanswered requests so high that each release leaves a tombstone. */
-	private static final int UNLIMITED = Integer.MAX_VALUE;
+	private final LockNode node;
 
-	private final Master master;
+	private final MasterChannel channel;
 
 	private final Clocks clocks;
 
-	/** The releases by the owner of the lock. Guarded by this. */
-	private final Map<String, PendingRelease> releases = new LinkedHashMap<>();
+	/** The requests that acquired the locks, by their owner. */
+	private final Map<String, LockRequest> releases = new LinkedHashMap<>();
 
-	/** The number of retries that have neither succeeded nor failed. Guarded by this. */
-	private int inFlight;
+	/** By owner, when the master first replied with an error, by the monotonic clock. */
+	private final Map<String, Long> rejected = new HashMap<>();
 
-	/** Whether a retry of the last batch has failed. Guarded by this. */
+	/** The owners whose retries have neither succeeded nor failed. */
+	private final Set<String> inFlight = new HashSet<>();
+
+	/** Whether a retry of the last batch has failed. */
 	private boolean failed;
 
-	PendingReleases(Master master, Clocks clocks) {
-		this.master = master;
+	PendingReleases(LockNode node, MasterChannel channel, Clocks clocks) {
+		this.node = node;
+		this.channel = channel;
 		this.clocks = clocks;
 	}
 
-	synchronized void add(LockRequest request) {
+	void add(LockRequest request) {
 		if (this.releases.size() < MAX_RELEASES) {
-			this.releases.putIfAbsent(request.owner(), new PendingRelease(request, null));
+			this.releases.putIfAbsent(request.owner(), request);
 		}
 	}
 
-	synchronized void confirmed(String owner) {
-		if (!this.releases.isEmpty()) {
-			this.releases.remove(owner);
+	void confirmed(String owner) {
+		if (this.releases.remove(owner) != null) {
+			this.rejected.remove(owner);
 		}
 	}
 
@@ -73,71 +78,44 @@ final class PendingReleases {
 	 * single release.
 	 */
 	void retry() {
-		List<PendingRelease> batch;
-		synchronized (this) {
-			if (this.inFlight > 0) {
-				return;
-			}
-			batch = this.releases.values().stream().limit(this.failed ? 1 : BATCH_SIZE).toList();
-			this.inFlight = batch.size();
+		if (this.inFlight.isEmpty() && !this.releases.isEmpty()) {
+			List<LockRequest> batch = this.releases.values().stream().limit(this.failed ? 1 : BATCH_SIZE).toList();
 			this.failed = false;
-		}
-		for (PendingRelease release : batch) {
-			// also counts a release that cannot even be requested
-			Futures.done()
-				.thenCompose((begun) -> this.master.release(release.request, UNLIMITED, false))
-				.whenComplete((released, failure) -> retried(release, failure));
+			batch.forEach(this::send);
 		}
 	}
 
-	private void retried(PendingRelease release, @Nullable Throwable failure) {
-		boolean next;
-		synchronized (this) {
-			this.inFlight--;
-			if (failure != null) {
-				this.failed = true;
-				postpone(release, failure);
-			}
-			next = (this.inFlight == 0 && !this.failed);
+	void retryForTheLastTime() {
+		List.copyOf(this.releases.values()).forEach(this::send);
+	}
+
+	// with so many unanswered requests that the release always leaves a tombstone
+	private void send(LockRequest request) {
+		this.channel.sendUrgent(request, () -> this.node.release(request, Integer.MAX_VALUE, false),
+				(released, failure) -> retried(request, failure));
+		this.inFlight.add(request.owner());
+	}
+
+	private void retried(LockRequest request, @Nullable Throwable failure) {
+		String owner = request.owner();
+		if (failure == null) {
+			confirmed(owner);
 		}
-		if (next) {
+		else if (this.releases.remove(owner) != null) {
+			// behind the others, since a master may reject only this one
+			this.releases.put(owner, request);
+			long now = this.clocks.nanoTime();
+			if (ErrorReplyException.isAnswer(failure)) {
+				this.rejected.putIfAbsent(owner, now);
+			}
+			if (now - this.rejected.getOrDefault(owner, now) > request.lease().toNanos()) {
+				confirmed(owner);
+			}
+		}
+		this.failed |= (failure != null);
+		if (this.inFlight.remove(owner) && !this.failed) {
 			retry();
 		}
-	}
-
-	// behind the others, since a master may reject only this one; called under the lock
-	private void postpone(PendingRelease release, Throwable failure) {
-		long now = this.clocks.nanoTime();
-		Long rejected = release.rejected;
-		if (rejected == null && ErrorReplyException.is(failure)) {
-			rejected = now;
-		}
-		boolean expired = (rejected != null && now - rejected > release.request.lease().toNanos());
-		String owner = release.request.owner();
-		if (this.releases.remove(owner) != null && !expired) {
-			this.releases.put(owner, new PendingRelease(release.request, rejected));
-		}
-	}
-
-	/**
-	 * Retry all releases at once, without waiting for answers.
-	 */
-	void retryForTheLastTime() {
-		List<PendingRelease> all;
-		synchronized (this) {
-			all = List.copyOf(this.releases.values());
-		}
-		all.forEach((release) -> this.master.release(release.request, UNLIMITED, false));
-	}
-
-	/**
-	 * A release that the master has not confirmed.
-	 *
-	 * @param request the request that acquired the lock
-	 * @param rejected when the master first replied with an error, by the monotonic clock
-	 */
-	private record PendingRelease(LockRequest request, @Nullable Long rejected) {
-
 	}
 
 }

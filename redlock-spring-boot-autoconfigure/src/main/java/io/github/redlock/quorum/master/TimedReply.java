@@ -21,8 +21,13 @@ package io.github.redlock.quorum.master;
  *
  * @param reply the reply
  * @param time the master's wall clock, in microseconds since the epoch
+ * @param server a name that changes when another server with its own clock takes over
  * @since 0.1.0
  */
-public record TimedReply(AcquireReply reply, long time) {
+public record TimedReply(AcquireReply reply, long time, String server) {
+
+	public TimedReply(AcquireReply reply, long time) {
+		this(reply, time, "");
+	}
 
 }

@@ -17,10 +17,7 @@
 package io.github.redlock.quorum.master;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 
 import io.github.redlock.quorum.master.AcquireReply.ClockSet;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
@@ -47,19 +44,18 @@ public final class VotingRight {
 
 	private final Timer timer;
 
-	private final ObservedClock clock = new ObservedClock();
+	private ObservedClock clock = new ObservedClock();
 
-	/** The reply that has caused the scheduled quarantine. */
-	private final AtomicReference<@Nullable NewMaster> scheduledQuarantine = new AtomicReference<>();
-
-	/** The server whose clock was last observed. Guarded by this. */
+	/** The server whose clock is observed. */
 	private String server = "";
 
-	private volatile Runnable onClockStep = () -> {
+	/** The reply that has caused the scheduled quarantine. */
+	private @Nullable NewMaster scheduledQuarantine;
+
+	private Runnable onClockStep = () -> {
 	};
 
-	/** Whether the master has ever reported data. */
-	private volatile boolean hadData;
+	private boolean hadData;
 
 	VotingRight(Master master, LockNode node, Clocks clocks, Timer timer) {
 		this.master = master;
@@ -73,8 +69,7 @@ public final class VotingRight {
 	}
 
 	/**
-	 * Set the action for a step of the master's clock.
-	 * @param action runs after each reply that shows a further step, on any thread
+	 * Set the action for each reply that shows a further step of the master's clock.
 	 */
 	public void setOnClockStep(Runnable action) {
 		this.onClockStep = action;
@@ -82,81 +77,74 @@ public final class VotingRight {
 
 	/**
 	 * Return whether the master has ever reported data to this process.
-	 * @return whether a loss of its data would be detected
 	 */
 	public boolean hasHadData() {
 		return this.hadData;
 	}
 
 	/**
-	 * Send a request, and check the clock of the master when it replies.
-	 * @param request sends the request
-	 * @return the reply, in which a vote does not count if the clock was set
+	 * Learn from a reply, and check the clock of the master.
+	 * @param sent when the request was sent, by the monotonic clock
+	 * @param received when the reply arrived, by the monotonic clock
 	 */
-	CompletionStage<AcquireReply> sendAndCheckClock(Supplier<CompletionStage<TimedReply>> request) {
-		String asked = this.node.server();
-		long sent = this.clocks.nanoTime();
-		return request.get().thenApply((timed) -> {
-			observeClock(asked, sent, timed.time());
-			AcquireReply reply = timed.reply();
-			if (!(reply instanceof NewMaster)) {
-				this.hadData = true;
-			}
-			// the first request does not know yet whether the quarantine is over
-			if (reply instanceof Recovering recovering && recovering.remaining().toMillis() > 1) {
-				this.master.logOutage(IN_QUARANTINE, reply);
-			}
-			else if (reply instanceof Unreplicated) {
-				this.master.logOutage("does not vote", reply);
-			}
-			if (this.clock.hasSteppedSince(sent)) {
-				this.onClockStep.run();
-			}
-			return (reply instanceof Granted && this.clock.hasStepped()) ? new ClockSet(this.clock.step()) : reply;
-		});
-	}
-
-	private synchronized void observeClock(String asked, long sent, long time) {
-		String current = this.node.server();
-		if (!current.equals(this.server)) {
-			this.server = current;
-			this.clock.reset();
+	void observe(TimedReply timed, long sent, long received) {
+		if (!timed.server().equals(this.server)) {
+			this.server = timed.server();
+			this.clock = new ObservedClock();
 		}
-		// otherwise, the reply may come from either of two servers
-		if (current.equals(asked)) {
-			this.clock.replied(sent, this.clocks.nanoTime(), time);
+		this.clock.replied(sent, received, timed.time());
+		AcquireReply reply = timed.reply();
+		this.hadData |= !(reply instanceof NewMaster);
+		// the first request does not know yet whether the quarantine is over
+		if (reply instanceof Recovering recovering && recovering.remaining().toMillis() > 1) {
+			this.master.logOutage(IN_QUARANTINE, reply);
+		}
+		else if (reply instanceof Unreplicated) {
+			this.master.logOutage("does not vote", reply);
+		}
+		if (this.clock.hasSteppedSince(sent)) {
+			this.onClockStep.run();
 		}
 	}
 
 	/**
-	 * Allow the new master to vote.
-	 * @param reply the reply that reported no data
+	 * Return a reply as it counts: a grant does not if the clock of the master was set.
 	 */
-	public CompletionStage<Boolean> admit(NewMaster reply) {
-		return this.master.sendUrgent(() -> this.node.admit(reply));
+	AcquireReply counted(AcquireReply reply) {
+		return (reply instanceof Granted && this.clock.hasStepped()) ? new ClockSet(this.clock.step()) : reply;
+	}
+
+	/**
+	 * Allow the new master to vote.
+	 */
+	public void admit(NewMaster reply, Consumer<@Nullable Boolean> callback) {
+		this.master.sendUrgent(() -> this.node.admit(reply), callback);
 	}
 
 	/**
 	 * Schedule the quarantine of the new master. It has no effect if the master votes by
 	 * then.
-	 * @param reply the reply that reported no data
 	 */
 	public void quarantineAfter(Duration delay, NewMaster reply) {
-		if (this.scheduledQuarantine.compareAndSet(null, reply)) {
-			this.timer.schedule(this::quarantineIfScheduled, delay);
+		if (this.scheduledQuarantine == null) {
+			this.scheduledQuarantine = reply;
+			this.timer.schedule(() -> quarantineIfScheduled(Master.IGNORED), delay);
 		}
 	}
 
 	/**
 	 * Begin a scheduled quarantine now. Otherwise, short-lived processes would all end
 	 * before they begin it.
-	 * @return a stage that completes when the master has answered, or is already complete
-	 * if no quarantine is scheduled
 	 */
-	public CompletionStage<?> quarantineIfScheduled() {
-		NewMaster reply = this.scheduledQuarantine.getAndSet(null);
-		return (reply != null) ? this.master.sendUrgent(() -> this.node.quarantine(reply))
-				: CompletableFuture.completedStage(null);
+	public void quarantineIfScheduled(Consumer<@Nullable Boolean> callback) {
+		NewMaster reply = this.scheduledQuarantine;
+		this.scheduledQuarantine = null;
+		if (reply != null) {
+			this.master.sendUrgent(() -> this.node.quarantine(reply), callback);
+		}
+		else {
+			callback.accept(false);
+		}
 	}
 
 	/**
@@ -167,14 +155,12 @@ public final class VotingRight {
 	 */
 	public void quarantineForClock(Duration step) {
 		long asked = this.clocks.nanoTime();
-		// also if the confirmation arrives after the node timeout
-		this.master.sendUrgent(() -> this.node.quarantine(step).thenApply((begun) -> {
-			if (begun && !this.clock.hasSteppedSince(asked)) {
+		this.master.sendUrgent(() -> this.node.quarantine(step), (begun) -> {
+			if (Boolean.TRUE.equals(begun) && !this.clock.hasSteppedSince(asked)) {
 				this.clock.accept();
 				this.master.logOutage(IN_QUARANTINE, ClockSet.describe(step));
 			}
-			return begun;
-		}));
+		});
 	}
 
 }

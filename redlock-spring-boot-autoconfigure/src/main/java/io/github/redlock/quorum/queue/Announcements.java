@@ -27,32 +27,29 @@ import java.util.Set;
 import java.util.function.IntConsumer;
 
 import io.github.redlock.quorum.master.LockNode;
+import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.time.Timer;
 
 /**
  * Receives the messages by which the masters announce that a lock is free, and how many
  * processes are ahead of this one. A subscription outlives its last listener for a while,
- * because the next one usually follows soon. Thread-safe.
+ * because the next one usually follows soon.
  */
 public final class Announcements {
 
 	private static final Duration LINGER = Duration.ofMillis(500);
 
-	/**
-	 * As long as this subscription exists, this process remembers that a plain Redisson
-	 * client held the lock.
-	 */
+	/** While its subscription lingers, this process remembers a foreign holder. */
 	private static final Duration FOREIGN_LINGER = Duration.ofSeconds(10);
 
-	private static final int MAX_LINGERING_SUBSCRIPTIONS = 1000;
+	private static final int MAX_REMEMBERED_TOPICS = 1000;
 
 	private final Quorum quorum;
 
 	private final String process;
 
-	// guarded by this
-	private final Map<Topic, TopicSubscriptions> subscriptions = new HashMap<>();
+	private final Map<Topic, Subscription> subscriptions = new HashMap<>();
 
 	public Announcements(Quorum quorum, String process) {
 		this.quorum = quorum;
@@ -65,166 +62,93 @@ public final class Announcements {
 	 * announcement, and once a majority has confirmed the subscription
 	 */
 	Timer.Cancellable subscribe(Topic topic, IntConsumer listener) {
-		TopicSubscriptions shared;
-		boolean first;
-		synchronized (this) {
-			first = !this.subscriptions.containsKey(topic);
-			shared = this.subscriptions.computeIfAbsent(topic, TopicSubscriptions::new);
-			shared.listeners.add(listener);
-			shared.idle.cancel();
-		}
-		if (first) {
-			shared.subscribe();
-		}
-		return () -> remove(shared, listener);
-	}
-
-	private synchronized void remove(TopicSubscriptions shared, IntConsumer listener) {
-		shared.listeners.remove(listener);
-		if (shared.listeners.isEmpty()) {
-			shared.idle.cancel();
-			boolean remembered = shared.topic.allReleases && this.subscriptions.size() <= MAX_LINGERING_SUBSCRIPTIONS;
-			shared.idle = this.quorum.timer().schedule(() -> closeIfIdle(shared), remembered ? FOREIGN_LINGER : LINGER);
-		}
-	}
-
-	private void closeIfIdle(TopicSubscriptions shared) {
-		List<Timer.Cancellable> ended;
-		synchronized (this) {
-			if (!shared.listeners.isEmpty() || !this.subscriptions.remove(shared.topic, shared)) {
-				return;
-			}
-			shared.closed = true;
-			ended = List.copyOf(shared.subscriptions);
-		}
-		ended.forEach(Timer.Cancellable::cancel);
+		Subscription subscription = this.subscriptions.computeIfAbsent(topic, Subscription::new);
+		subscription.listeners.add(listener);
+		subscription.linger.cancel();
+		return () -> subscription.remove(listener);
 	}
 
 	/**
-	 * Return whether a client that does not queue has recently held the keys. Before this
-	 * process requests them, it pauses, so that such clients can acquire the lock, too.
+	 * Return whether a foreign holder has recently had the keys. Before this process
+	 * requests them, it pauses, so that such clients can acquire the lock, too.
 	 */
-	public synchronized boolean hadForeignHolder(List<String> keys) {
+	public boolean hadForeignHolder(List<String> keys) {
 		return this.subscriptions.containsKey(new Topic(keys, true));
 	}
 
 	/**
-	 * Forget the earlier announcements, because the masters are about to be asked.
+	 * Return the indexes of the masters on which this process is next, or may be.
+	 * @return the mutable set, which all listeners of the topic share
 	 */
-	synchronized void clearReady(Topic topic) {
-		TopicSubscriptions shared = this.subscriptions.get(topic);
-		if (shared != null) {
-			shared.readyMasters.clear();
-		}
-	}
-
-	/**
-	 * Count masters as if they had announced that this process is next.
-	 * @param masters the indexes of the masters
-	 */
-	synchronized void markReady(Topic topic, List<Integer> masters) {
-		TopicSubscriptions shared = this.subscriptions.get(topic);
-		if (shared != null) {
-			masters.forEach(shared.readyMasters::set);
-		}
-	}
-
-	/**
-	 * Return how many masters have announced since the last {@link #clearReady} that this
-	 * process is next, or any release if the topic covers all of them. Announcements may
-	 * have been missed before a majority confirmed the subscription, so with this
-	 * confirmation, all masters count.
-	 */
-	synchronized int countReady(Topic topic) {
-		TopicSubscriptions shared = this.subscriptions.get(topic);
-		return (shared != null) ? shared.readyMasters.cardinality() : 0;
+	BitSet readyMasters(Topic topic) {
+		Subscription subscription = this.subscriptions.get(topic);
+		return (subscription != null) ? subscription.ready : new BitSet(0);
 	}
 
 	/**
 	 * What announcements are about.
 	 *
 	 * @param keys the keys
-	 * @param allReleases whether to be notified of all releases, also of those by clients
-	 * that do not queue
+	 * @param allReleases whether to be notified also of releases by foreign holders
 	 */
 	record Topic(List<String> keys, boolean allReleases) {
 
 	}
 
 	/**
-	 * The subscriptions to a topic on all masters. Guarded by the announcements.
+	 * The subscription to a topic on all masters.
 	 */
-	private final class TopicSubscriptions {
+	private final class Subscription {
+
+		private final Quorum quorum = Announcements.this.quorum;
 
 		private final Topic topic;
 
+		private final List<Timer.Cancellable> onMasters = new ArrayList<>();
+
 		private final Set<IntConsumer> listeners = new LinkedHashSet<>();
 
-		private final List<Timer.Cancellable> subscriptions = new ArrayList<>();
-
-		/** The masters on which this process is next, or may be. */
-		private final BitSet readyMasters = new BitSet();
-
-		/** Closes this topic unless it is used again. */
-		private Timer.Cancellable idle = () -> {
-		};
-
-		/** The masters that have confirmed the subscription. */
 		private final BitSet confirmed = new BitSet();
 
-		private boolean closed;
+		private final BitSet ready = new BitSet();
 
-		TopicSubscriptions(Topic topic) {
+		private Timer.Cancellable linger = Timer.Cancellable.NONE;
+
+		Subscription(Topic topic) {
 			this.topic = topic;
-		}
-
-		private void subscribe() {
-			String recipient = this.topic.allReleases ? LockNode.ALL_RELEASES : Announcements.this.process;
-			List<Timer.Cancellable> begun = new ArrayList<>();
-			for (int i = 0; i < Announcements.this.quorum.size(); i++) {
-				int index = i;
-				begun.add(Announcements.this.quorum.master(index)
-					.subscribe(this.topic.keys, recipient, () -> subscribed(index),
-							(ahead) -> announced(index, ahead)));
-			}
-			boolean late;
-			synchronized (Announcements.this) {
-				this.subscriptions.addAll(begun);
-				late = this.closed;
-			}
-			if (late) {
-				begun.forEach(Timer.Cancellable::cancel);
+			String recipient = topic.allReleases ? LockNode.ALL_RELEASES : Announcements.this.process;
+			for (Master master : this.quorum.masters()) {
+				this.onMasters.add(master.subscribe(topic.keys, recipient, () -> confirmed(master),
+						(ahead) -> announced(master, ahead)));
 			}
 		}
 
-		private void subscribed(int index) {
-			synchronized (Announcements.this) {
-				boolean again = this.confirmed.get(index);
-				this.confirmed.set(index);
-				if (again || this.confirmed.cardinality() != Announcements.this.quorum.majority()) {
-					return;
-				}
+		private void confirmed(Master master) {
+			boolean again = this.confirmed.get(master.index());
+			this.confirmed.set(master.index());
+			if (!again && this.confirmed.cardinality() == this.quorum.majority()) {
 				// a release may have been missed before
-				this.readyMasters.set(0, Announcements.this.quorum.size());
+				this.ready.set(0, this.quorum.size());
+				announced(master, 0);
 			}
-			notifyListeners(0);
 		}
 
-		private void announced(int index, int ahead) {
+		private void announced(Master master, int ahead) {
 			if (ahead == 0) {
-				synchronized (Announcements.this) {
-					this.readyMasters.set(index);
-				}
+				this.ready.set(master.index());
 			}
-			notifyListeners(ahead);
+			List.copyOf(this.listeners).forEach((listener) -> listener.accept(ahead));
 		}
 
-		private void notifyListeners(int ahead) {
-			List<IntConsumer> current;
-			synchronized (Announcements.this) {
-				current = List.copyOf(this.listeners);
+		private void remove(IntConsumer listener) {
+			Map<Topic, Subscription> all = Announcements.this.subscriptions;
+			if (this.listeners.remove(listener) && this.listeners.isEmpty()) {
+				boolean remembered = this.topic.allReleases && all.size() <= MAX_REMEMBERED_TOPICS;
+				this.linger = this.quorum.loop().schedule(() -> {
+					all.remove(this.topic);
+					this.onMasters.forEach(Timer.Cancellable::cancel);
+				}, remembered ? FOREIGN_LINGER : LINGER);
 			}
-			current.forEach((listener) -> listener.accept(ahead));
 		}
 
 	}

@@ -17,19 +17,19 @@
 package io.github.redlock.quorum.queue;
 
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
 
-import io.github.redlock.quorum.queue.Announcements.Topic;
+import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.Timer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules the rounds of an acquisition. If the lock is held, the next round begins when
- * a majority of the masters announces that this process is next, or after a pause. A new
- * subscription to the announcements causes one more round, since a release may have been
- * missed before. Only one round is in progress at a time. Thread-safe.
+ * Schedules the rounds of an acquisition, one at a time. If the lock is held, the next
+ * round begins when a majority of the masters announces that this process is next, or
+ * after a pause. A new subscription to the announcements causes one more round, since a
+ * release may have been missed before.
  */
 public final class RetrySchedule {
 
@@ -54,200 +54,107 @@ public final class RetrySchedule {
 
 	private final Announcements announcements;
 
-	private final Runnable requestRound;
+	private final Runnable round;
 
-	// guarded by this
-	private Topic topic;
-
-	// guarded by this
-	private Timer.@Nullable Cancellable subscription;
-
-	/** The pause before the next round. Guarded by this. */
-	private Timer.@Nullable Cancellable pause;
-
-	/** When the pause ends, by the monotonic clock. Guarded by this. */
-	private long pauseEnd;
-
-	// guarded by this
 	private State state = State.PAUSING;
+
+	private Announcements.Topic topic;
+
+	private Timer.Cancellable subscription = Timer.Cancellable.NONE;
+
+	private Timer.Cancellable pause = Timer.Cancellable.NONE;
+
+	/** When the pause ends, by the monotonic clock. */
+	private long pauseEnd;
 
 	/**
 	 * Create the schedule of an acquisition.
-	 * @param requestRound requests a round, which begins after {@link #claimRound()}
+	 * @param round requests a round, which ends with {@link #awaitTurn}, {@link #backOff}
+	 * or {@link #end()}
 	 */
-	public RetrySchedule(Quorum quorum, Announcements announcements, List<String> keys, Runnable requestRound) {
+	public RetrySchedule(Quorum quorum, Announcements announcements, List<String> keys, Runnable round) {
 		this.quorum = quorum;
 		this.announcements = announcements;
-		this.topic = new Topic(keys, false);
-		this.requestRound = requestRound;
+		this.topic = new Announcements.Topic(keys, false);
+		this.round = round;
 	}
 
 	/**
-	 * Claim the right to begin a round.
-	 * @return whether it may begin: no other is in progress, and the schedule has not
-	 * ended
+	 * Request a round after a pause of at most a second, unless one is in progress.
 	 */
-	public synchronized boolean claimRound() {
-		if (!isBetweenRounds()) {
-			return false;
+	public void scheduleRound(Duration delay) {
+		if (this.state == State.IN_ROUND || this.state == State.ENDED) {
+			return;
 		}
-		this.state = State.IN_ROUND;
-		stopPause();
-		return true;
+		this.pause.cancel();
+		if (delay.isNegative() || delay.isZero()) {
+			this.state = State.IN_ROUND;
+			this.round.run();
+			return;
+		}
+		Duration length = Durations.min(delay, MAX_PAUSE);
+		this.pause = this.quorum.loop().schedule(() -> scheduleRound(Duration.ZERO), length);
+		this.pauseEnd = this.quorum.clocks().nanoTime() + length.toNanos();
 	}
 
 	/**
 	 * Forget the earlier announcements, because the masters are about to be asked.
 	 */
-	public synchronized void resetAnnouncements() {
-		this.announcements.clearReady(this.topic);
-	}
-
-	/**
-	 * Request a round after a delay, unless one is in progress.
-	 * @param delay the pause before it, limited to a second
-	 */
-	public void scheduleRound(Duration delay) {
-		synchronized (this) {
-			if (!isBetweenRounds() || pauseFor(delay)) {
-				return;
-			}
-		}
-		this.requestRound.run();
-	}
-
-	/**
-	 * Begin the next round when a majority announces that this process is next.
-	 * @param longest the maximum pause before it, limited to a second
-	 * @param granted the masters that have granted the lock in the last round, and need
-	 * not announce it
-	 */
-	public void awaitTurn(Duration longest, List<Integer> granted) {
-		synchronized (this) {
-			leaveRound(State.AWAITING_TURN);
-			// before the grants are added
-			boolean announcedDuringRound = this.announcements.countReady(this.topic) > 0;
-			this.announcements.markReady(this.topic, granted);
-			Duration pause = announcedDuringRound ? Durations.min(longest, longestAfterAnnouncement(0)) : longest;
-			if (!isBetweenRounds()) {
-				return;
-			}
-			boolean paused = !isNext() && pauseFor(pause);
-			if (paused) {
-				return;
-			}
-		}
-		this.requestRound.run();
+	public void resetAnnouncements() {
+		this.announcements.readyMasters(this.topic).clear();
 	}
 
 	/**
 	 * Begin the next round after a pause, whatever the masters announce.
-	 * @param pause the pause, limited to a second
 	 */
 	public void backOff(Duration pause) {
-		synchronized (this) {
-			leaveRound(State.PAUSING);
-		}
+		this.state = State.PAUSING;
 		scheduleRound(pause);
 	}
 
-	private boolean isBetweenRounds() {
-		return this.state == State.PAUSING || this.state == State.AWAITING_TURN;
-	}
-
-	// called under the lock
-	private void leaveRound(State next) {
-		if (this.state != State.ENDED) {
-			this.state = next;
+	/**
+	 * Begin the next round when a majority announces that this process is next.
+	 * @param longest the maximum pause before it
+	 * @param granted the masters that granted the last round, and need not announce
+	 * @param foreignHolder whether a client that does not queue holds the lock
+	 */
+	public void awaitTurn(Duration longest, List<Master> granted, boolean foreignHolder) {
+		if (this.subscription == Timer.Cancellable.NONE || (foreignHolder && !this.topic.allReleases())) {
+			this.subscription.cancel();
+			this.topic = new Announcements.Topic(this.topic.keys(), foreignHolder);
+			this.subscription = this.announcements.subscribe(this.topic, this::announced);
 		}
+		this.state = State.AWAITING_TURN;
+		BitSet ready = this.announcements.readyMasters(this.topic);
+		Duration pause = ready.isEmpty() ? longest : Durations.min(longest, longestAfterAnnouncement(0));
+		granted.forEach((master) -> ready.set(master.index()));
+		scheduleRound(isNext() ? Duration.ZERO : pause);
 	}
 
-	// called under the lock; returns false if the round is due
-	private boolean pauseFor(Duration delay) {
-		Duration length = Durations.min(delay, MAX_PAUSE);
-		if (length.isNegative() || length.isZero()) {
-			return false;
-		}
-		// first, since a failure must not leave this acquisition without a pause
-		Timer.Cancellable next = this.quorum.timer().schedule(this.requestRound, length);
-		stopPause();
-		this.pause = next;
-		this.pauseEnd = this.quorum.clocks().nanoTime() + length.toNanos();
-		return true;
-	}
-
-	// called under the lock
-	private void stopPause() {
-		if (this.pause != null) {
-			this.pause.cancel();
-			this.pause = null;
+	private void announced(int ahead) {
+		Duration pause = isNext() ? Duration.ZERO : longestAfterAnnouncement(ahead);
+		if (this.state == State.AWAITING_TURN && pause.toNanos() < this.pauseEnd - this.quorum.clocks().nanoTime()) {
+			scheduleRound(pause);
 		}
 	}
 
 	private boolean isNext() {
-		return this.announcements.countReady(this.topic) >= this.quorum.majority();
+		return this.announcements.readyMasters(this.topic).cardinality() >= this.quorum.majority();
 	}
 
 	// the processes ahead may have crashed, or other masters may be down; with all
-	// releases, a process also hears of its own after a lost round, and would retry soon
-	// again and again
+	// releases, a process also hears of its own, and would retry again and again
 	private Duration longestAfterAnnouncement(int ahead) {
 		return this.topic.allReleases() ? MAX_PAUSE : this.quorum.nodeTimeout().multipliedBy(ahead + 1L);
 	}
 
 	/**
-	 * Subscribe to the announcements of the masters.
-	 * @param allReleases whether to be notified of all releases, because a client that
-	 * does not queue holds the lock
-	 */
-	public void subscribe(boolean allReleases) {
-		Timer.Cancellable former;
-		Topic next;
-		synchronized (this) {
-			former = this.subscription;
-			if (this.state == State.ENDED || (former != null && (this.topic.allReleases() || !allReleases))) {
-				return;
-			}
-			next = new Topic(this.topic.keys(), allReleases);
-			this.topic = next;
-		}
-		Timer.Cancellable subscribed = this.announcements.subscribe(next, this::announced);
-		synchronized (this) {
-			this.subscription = subscribed;
-			if (this.state == State.ENDED) {
-				former = subscribed;
-			}
-		}
-		if (former != null) {
-			former.cancel();
-		}
-	}
-
-	/**
 	 * Begin no further round.
 	 */
-	public synchronized void end() {
+	public void end() {
 		this.state = State.ENDED;
-		stopPause();
-		if (this.subscription != null) {
-			this.subscription.cancel();
-		}
-	}
-
-	private void announced(int ahead) {
-		synchronized (this) {
-			if (this.pause == null || this.state != State.AWAITING_TURN) {
-				return;
-			}
-			if (!isNext()) {
-				Duration longest = longestAfterAnnouncement(ahead);
-				if (longest.toNanos() < this.pauseEnd - this.quorum.clocks().nanoTime()) {
-					pauseFor(longest);
-				}
-				return;
-			}
-		}
-		this.requestRound.run();
+		this.pause.cancel();
+		this.subscription.cancel();
 	}
 
 }

@@ -22,7 +22,6 @@ import io.github.redlock.quorum.time.Clocks;
  * Issues the tickets by which the masters order the processes that wait for a lock. As
  * with a logical clock, each ticket is greater than all that this process has observed.
  * Otherwise, a process whose clock is slow would overtake the others forever.
- * Thread-safe.
  *
  * @see <a href="https://lamport.azurewebsites.net/pubs/time-clocks.pdf">Lamport, Time,
  * Clocks, and the Ordering of Events in a Distributed System</a>
@@ -31,7 +30,6 @@ public final class Tickets {
 
 	private final Clocks clocks;
 
-	// guarded by this
 	private long largest;
 
 	public Tickets(Clocks clocks) {
@@ -43,12 +41,12 @@ public final class Tickets {
 	 * @return the wall clock in microseconds, or the successor of the largest known
 	 * ticket if that is greater
 	 */
-	public synchronized long next() {
+	public long next() {
 		this.largest = Math.max(this.largest + 1, this.clocks.wallMicros());
 		return this.largest;
 	}
 
-	public synchronized void observe(long ticket) {
+	public void observe(long ticket) {
 		this.largest = Math.max(this.largest, ticket);
 	}
 

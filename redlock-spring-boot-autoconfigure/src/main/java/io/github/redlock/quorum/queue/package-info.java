@@ -18,8 +18,8 @@
  * Fair queueing for contended locks: callers queue in their process, and processes queue
  * on the masters. A contended lock takes this path:
  * <ol>
- * <li>{@link io.github.redlock.quorum.queue.CallerQueues}: each caller has a
- * <b>place</b>; only the first one asks the masters.
+ * <li>{@link io.github.redlock.quorum.queue.CallerQueues}: callers wait <b>in order</b>;
+ * only the first one asks the masters.
  * <li>It asks with a <b>ticket</b> ({@link io.github.redlock.quorum.queue.Tickets}). A
  * master that refuses puts the process into its <b>queue</b>, and replies how many are
  * <b>ahead</b>.

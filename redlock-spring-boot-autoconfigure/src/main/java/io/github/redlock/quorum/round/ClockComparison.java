@@ -57,7 +57,7 @@ final class ClockComparison {
 	 * ended before would seem to be in progress.
 	 * @return when the masters are asked
 	 */
-	synchronized Moment begin() {
+	Moment begin() {
 		readOwn();
 		return this.quorum.clocks().now();
 	}
@@ -80,9 +80,9 @@ final class ClockComparison {
 	 * @param replies the replies of all masters to the same question
 	 * @param asked when they were asked
 	 */
-	synchronized void compare(Replies replies, Moment asked) {
+	void compare(Replies replies, Moment asked) {
 		readOwn();
-		List<Master> answered = replies.indexes(Replies::showsState).stream().map(this.quorum::master).toList();
+		List<Master> answered = replies.masters(AcquireReply::showsState);
 		List<ObservedClock> clocks = answered.stream().map((master) -> master.votingRight().clock()).toList();
 		// other replies may be from before the machine was suspended; the reply that
 		// showed the step has made MasterWatch ask all masters again

@@ -24,6 +24,7 @@ import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.NewMaster;
 import io.github.redlock.quorum.master.AcquireReply.NotAsked;
 import io.github.redlock.quorum.master.AcquireReply.Unknown;
+import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.master.MasterStatus.Condition;
 import io.github.redlock.quorum.master.VotingRight;
 import io.github.redlock.quorum.time.Durations;
@@ -68,9 +69,9 @@ final class MasterAdmission {
 
 	private static Map<VotingRight, NewMaster> newMasters(Replies replies, Quorum quorum) {
 		Map<VotingRight, NewMaster> newMasters = new LinkedHashMap<>();
-		for (int i = 0; i < quorum.size(); i++) {
-			if (replies.of(i) instanceof NewMaster reply) {
-				newMasters.put(quorum.master(i).votingRight(), reply);
+		for (Master master : quorum.masters()) {
+			if (replies.of(master) instanceof NewMaster reply) {
+				newMasters.put(master.votingRight(), reply);
 			}
 		}
 		return newMasters;
@@ -124,9 +125,9 @@ final class MasterAdmission {
 
 	// retry until it is confirmed: the master grants nothing before
 	private static void admit(Quorum quorum, VotingRight right, NewMaster reply, Duration pause) {
-		right.admit(reply).whenComplete((admitted, failure) -> {
-			if (failure != null && pause.compareTo(SETTLING) < 0) {
-				quorum.timer().schedule(() -> admit(quorum, right, reply, pause.multipliedBy(2)), pause);
+		right.admit(reply, (admitted) -> {
+			if (admitted == null && pause.compareTo(SETTLING) < 0) {
+				quorum.loop().schedule(() -> admit(quorum, right, reply, pause.multipliedBy(2)), pause);
 			}
 		});
 	}

@@ -17,15 +17,10 @@
 package io.github.redlock.quorum.round;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiConsumer;
 
-import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.Master;
-import io.github.redlock.quorum.master.RequestFailures;
-import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Moment;
 import org.jspecify.annotations.Nullable;
 
@@ -42,20 +37,19 @@ public final class MasterWatch {
 
 	private static final Duration ADMISSION_INTERVAL = Duration.ofMillis(50);
 
-	/** Limits how long the start of an application waits for new masters. */
-	private static final Duration ADMISSION_TIMEOUT = Duration.ofSeconds(3);
+	private static final List<String> ANY_KEY = List.of("checkup");
 
 	private final Quorum quorum;
 
 	private final ClockComparison comparison;
 
-	private final AtomicBoolean pollScheduled = new AtomicBoolean();
+	private boolean pollScheduled;
 
 	private final CompletableFuture<@Nullable Void> votersKnown = new CompletableFuture<>();
 
-	private volatile Duration settling = MasterAdmission.SETTLING;
+	private Duration settling = MasterAdmission.SETTLING;
 
-	private volatile boolean closed;
+	private boolean closed;
 
 	public MasterWatch(Quorum quorum) {
 		this.quorum = quorum;
@@ -67,8 +61,8 @@ public final class MasterWatch {
 	 */
 	public void begin() {
 		this.quorum.masters().forEach((master) -> master.votingRight().setOnClockStep(() -> pollAfter(Duration.ZERO)));
-		this.quorum.timer().schedule(this::pollPeriodically, Duration.ZERO);
-		this.quorum.timer().schedule(this::maintainPeriodically, MAINTENANCE_INTERVAL);
+		this.quorum.loop().schedule(this::pollPeriodically, Duration.ZERO);
+		this.quorum.loop().schedule(this::maintainPeriodically, MAINTENANCE_INTERVAL);
 	}
 
 	public void close() {
@@ -77,66 +71,54 @@ public final class MasterWatch {
 
 	private void pollPeriodically() {
 		if (!this.closed) {
-			this.quorum.timer().schedule(this::pollPeriodically, INTERVAL);
+			this.quorum.loop().schedule(this::pollPeriodically, INTERVAL);
 			poll();
 		}
 	}
 
 	private void maintainPeriodically() {
 		if (!this.closed) {
-			this.quorum.timer().schedule(this::maintainPeriodically, MAINTENANCE_INTERVAL);
+			this.quorum.loop().schedule(this::maintainPeriodically, MAINTENANCE_INTERVAL);
 			this.quorum.masters().forEach(Master::maintain);
 		}
 	}
 
 	private void pollAfter(Duration delay) {
-		if (!this.closed && this.pollScheduled.compareAndSet(false, true)) {
-			this.quorum.timer().schedule(() -> {
-				this.pollScheduled.set(false);
+		if (!this.closed && !this.pollScheduled) {
+			this.quorum.loop().schedule(() -> {
+				this.pollScheduled = false;
 				poll();
 			}, delay);
+			this.pollScheduled = true;
 		}
 	}
 
 	/**
-	 * Wait until the masters of a new installation have been admitted, so that no caller
-	 * is refused for that reason.
+	 * Find out when the masters of a new installation have been admitted.
 	 * @param neverUsed whether no process can have used the masters before, so that they
 	 * can be admitted without delay
+	 * @return a future that completes once waiting for that is no longer worthwhile
 	 */
-	public void awaitInstallation(boolean neverUsed) {
+	public CompletableFuture<@Nullable Void> installed(boolean neverUsed) {
 		if (neverUsed) {
 			this.settling = Duration.ZERO;
 			pollAfter(Duration.ZERO);
 		}
-		Futures.awaitQuietly(this.votersKnown, ADMISSION_TIMEOUT);
+		return this.votersKnown;
 	}
 
+	// late replies are assessed, too: a master may always be slower than the node timeout
 	private void poll() {
 		Moment start = this.comparison.begin();
-		AtomicReference<Replies> replies = new AtomicReference<>(Replies.ofAll(this.quorum, null));
-		for (int i = 0; i < this.quorum.size(); i++) {
-			int index = i;
-			BiConsumer<@Nullable AcquireReply, @Nullable Throwable> answer = (reply, failure) -> assess(
-					replies.updateAndGet((known) -> known.with(index, RequestFailures.toReply(reply, failure))), start);
-			// also for replies that arrive after the node timeout
-			this.quorum.master(index).inspectState(answer).whenComplete(answer);
-		}
-	}
-
-	// again for each late reply: a master may always be slower than the node timeout
-	private void assess(Replies replies, Moment start) {
-		if (replies.missing() > 0) {
-			return;
-		}
-		Duration age = start.until(this.quorum.clocks().now());
-		if (MasterAdmission.settle(this.quorum, replies, age, this.settling)) {
-			this.votersKnown.complete(null);
-		}
-		else {
-			pollAfter(ADMISSION_INTERVAL);
-		}
-		this.comparison.compare(replies, start);
+		this.quorum.askAll((master, callback) -> master.inspect(ANY_KEY, callback), (replies) -> {
+			if (MasterAdmission.settle(this.quorum, replies, start.until(this.quorum.clocks().now()), this.settling)) {
+				this.votersKnown.complete(null);
+			}
+			else {
+				pollAfter(ADMISSION_INTERVAL);
+			}
+			this.comparison.compare(replies, start);
+		});
 	}
 
 }

@@ -22,18 +22,21 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
+import io.github.redlock.quorum.master.AcquireReply;
+import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.Master;
+import io.github.redlock.quorum.master.MasterObserver;
 import io.github.redlock.quorum.master.OutageLogger;
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.Durations;
+import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.SteadyClocks;
-import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,36 +47,39 @@ import org.jspecify.annotations.Nullable;
  * @param validity returns how long the holder may trust a lease, by its own clock
  * @param settings the timeouts and the back-off
  * @param clocks the clocks of this process, whose readings never go back
- * @param timer runs tasks later
+ * @param loop runs the engine
+ * @param limiter limits the concurrent rounds
  * @param acquisitionLogger logs failures of acquisitions
  * @param renewalLogger logs those of renewals, which may work while acquisitions do not
  * @param releaseLogger logs those of releases, which are the least urgent
  */
 public record Quorum(List<Master> masters, int majority, UnaryOperator<Duration> validity, QuorumSettings settings,
-		SteadyClocks clocks, Timer timer, OutageLogger acquisitionLogger, OutageLogger renewalLogger,
-		OutageLogger releaseLogger) {
+		SteadyClocks clocks, EventLoop loop, RoundLimiter limiter, OutageLogger acquisitionLogger,
+		OutageLogger renewalLogger, OutageLogger releaseLogger) {
 
-	/** The time without failures before a success counts as a recovery. */
-	private static final Duration QUIET = Duration.ofSeconds(5);
-
-	public Quorum(List<Master> masters, QuorumSettings settings, Clocks clocks, Timer timer) {
-		this(masters, QuorumSettings.majorityOf(masters.size()), QuorumSettings::validityOf, settings, clocks, timer);
-	}
-
-	public Quorum(List<Master> masters, int majority, UnaryOperator<Duration> validity, QuorumSettings settings,
-			Clocks clocks, Timer timer) {
-		this(masters, majority, validity, settings, new SteadyClocks(clocks), timer,
-				outageLogger(clocks, Level.INFO, "The quorum has recovered"),
-				outageLogger(clocks, Level.INFO, "Locks are renewed again"),
-				outageLogger(clocks, Level.DEBUG, "Locks are released again"));
-	}
-
-	private static OutageLogger outageLogger(Clocks clocks, Level level, String recovered) {
-		return new OutageLogger(clocks, QUIET, level, "the quorum recovers", recovered);
-	}
-
-	public Master master(int index) {
-		return this.masters.get(index);
+	/**
+	 * Create a quorum.
+	 * @param nodes all configured masters, reachable or not
+	 * @throws IllegalArgumentException if there are no nodes
+	 */
+	public static Quorum of(List<? extends LockNode> nodes, QuorumSettings settings, Clocks clocks, EventLoop loop,
+			MasterObserver observer) {
+		if (nodes.isEmpty()) {
+			throw new IllegalArgumentException("'nodes' must not be empty: there is no master to ask");
+		}
+		RoundLimiter limiter = new RoundLimiter(settings.nodeTimeout(), clocks, loop);
+		List<Master> masters = IntStream.range(0, nodes.size())
+			.mapToObj((index) -> new Master(index, nodes.get(index), settings.nodeTimeout(), clocks, loop, observer,
+					() -> limiter.waiting() > 0))
+			.toList();
+		String until = "the quorum recovers";
+		Quorum quorum = new Quorum(masters, QuorumSettings.majorityOf(nodes.size()), QuorumSettings::validityOf,
+				settings, new SteadyClocks(clocks), loop, limiter,
+				new OutageLogger(clocks, Level.INFO, until, "The quorum has recovered"),
+				new OutageLogger(clocks, Level.INFO, until, "Locks are renewed again"),
+				new OutageLogger(clocks, Level.DEBUG, until, "Locks are released again"));
+		nodes.forEach((node) -> node.setAgreedTime(quorum::agreedTime));
+		return quorum;
 	}
 
 	public int size() {
@@ -81,15 +87,17 @@ public record Quorum(List<Master> masters, int majority, UnaryOperator<Duration>
 	}
 
 	/**
-	 * Ask all masters a question, and wait for each answer.
-	 * @param question asks a master; its stage must not fail
+	 * Ask all masters, and wait for each of them.
+	 * @param callback receives all replies, and again after each one that arrives late
 	 */
-	<T> CompletableFuture<List<T>> askAll(Function<Master, CompletionStage<T>> question) {
-		List<CompletableFuture<T>> answers = this.masters.stream()
-			.map((master) -> question.apply(master).toCompletableFuture())
-			.toList();
-		return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-			.thenApply((done) -> answers.stream().map(CompletableFuture::join).toList());
+	void askAll(BiConsumer<Master, Consumer<AcquireReply>> question, Consumer<Replies> callback) {
+		Replies replies = new Replies(this);
+		this.masters.forEach((master) -> question.accept(master, (reply) -> {
+			replies.set(master, reply);
+			if (replies.missing() == 0) {
+				callback.accept(replies);
+			}
+		}));
 	}
 
 	/**
@@ -117,8 +125,8 @@ public record Quorum(List<Master> masters, int majority, UnaryOperator<Duration>
 	public long agreedTime() {
 		List<Long> times = times(this.clocks.nanoTime());
 		long trusted = trustedTime(times);
-		long close = times.stream().filter((time) -> isClose(time - trusted)).count();
-		return (close >= this.majority) ? trusted : 0;
+		times.removeIf((time) -> !isClose(time - trusted));
+		return (times.size() >= this.majority) ? trusted : 0;
 	}
 
 	/**

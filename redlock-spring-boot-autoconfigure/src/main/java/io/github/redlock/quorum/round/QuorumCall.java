@@ -16,135 +16,98 @@
 
 package io.github.redlock.quorum.round;
 
-import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.IntFunction;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
+import io.github.redlock.quorum.master.Master;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Asks all masters a yes-or-no question at the same time. The call is decided as soon as
- * a majority agrees, or no longer can. Thread-safe.
+ * a majority agrees, or no longer can. None of its futures fails.
  */
 public final class QuorumCall {
 
 	private final Quorum quorum;
 
+	private final BitSet pending = new BitSet();
+
+	private final BitSet yes = new BitSet();
+
+	private final BitSet no = new BitSet();
+
 	private final CompletableFuture<QuorumCall> decided = new CompletableFuture<>();
+
+	private final CompletableFuture<QuorumCall> agreed = new CompletableFuture<>();
 
 	private final CompletableFuture<QuorumCall> allAnswered = new CompletableFuture<>();
 
-	// guarded by this
-	private int yes;
-
-	// guarded by this
-	private final List<Integer> refusals = new ArrayList<>();
-
-	// guarded by this
-	private final List<Integer> missing = new ArrayList<>();
-
-	private QuorumCall(Quorum quorum) {
-		this.quorum = quorum;
-	}
-
 	/**
 	 * Ask all masters.
-	 * @param question asks the master at an index, or returns {@code null} to skip it; a
-	 * skipped master counts as missing
+	 * @param question asks one master; the answer is {@code null} if it is missing
 	 */
-	public static QuorumCall ask(Quorum quorum, IntFunction<@Nullable CompletionStage<Boolean>> question) {
-		QuorumCall call = new QuorumCall(quorum);
-		List<@Nullable CompletionStage<Boolean>> stages = new ArrayList<>(quorum.size());
-		for (int i = 0; i < quorum.size(); i++) {
-			stages.add(question.apply(i));
+	public QuorumCall(Quorum quorum, BiConsumer<Master, Consumer<@Nullable Boolean>> question) {
+		this.quorum = quorum;
+		this.pending.set(0, quorum.size());
+		for (Master master : quorum.masters()) {
+			question.accept(master, (answer) -> count(master.index(), answer));
 		}
-		for (int i = 0; i < quorum.size(); i++) {
-			int index = i;
-			CompletionStage<Boolean> stage = stages.get(i);
-			if (stage == null) {
-				call.count(index, null);
-			}
-			else {
-				stage.whenComplete((value, failure) -> call.count(index, (failure != null) ? null : value));
-			}
-		}
-		return call;
 	}
 
-	private void count(int index, @Nullable Boolean value) {
-		boolean isDecided;
-		boolean isComplete;
-		synchronized (this) {
-			if (Boolean.TRUE.equals(value)) {
-				this.yes++;
-			}
-			else {
-				((value != null) ? this.refusals : this.missing).add(index);
-			}
-			int pending = this.quorum.size() - this.yes - this.refusals.size() - this.missing.size();
-			isDecided = agreed() || this.yes + pending < this.quorum.majority();
-			isComplete = pending == 0;
+	private void count(int index, @Nullable Boolean answer) {
+		this.pending.clear(index);
+		if (answer != null) {
+			(answer ? this.yes : this.no).set(index);
 		}
-		if (isDecided) {
+		if (isAgreed()) {
+			this.agreed.complete(this);
+		}
+		if (isAgreed() || yes() + this.pending.cardinality() < this.quorum.majority()) {
 			this.decided.complete(this);
 		}
-		if (isComplete) {
+		if (this.pending.isEmpty()) {
 			this.allAnswered.complete(this);
 		}
 	}
 
-	/**
-	 * Return a future of this call, which completes as soon as it is decided, and never
-	 * fails.
-	 */
 	public CompletableFuture<QuorumCall> decided() {
 		return this.decided;
 	}
 
 	/**
-	 * Return a future of this call, which completes after every master has answered or
-	 * timed out, and never fails.
+	 * Return a future that completes if a majority agrees, even after the node timeout.
+	 */
+	public CompletableFuture<QuorumCall> agreed() {
+		return this.agreed;
+	}
+
+	/**
+	 * Return a future that completes once every master has answered or timed out.
 	 */
 	public CompletableFuture<QuorumCall> allAnswered() {
 		return this.allAnswered;
 	}
 
-	public synchronized int yes() {
-		return this.yes;
+	public int yes() {
+		return this.yes.cardinality();
 	}
 
-	public synchronized boolean agreed() {
-		return this.yes >= this.quorum.majority();
-	}
-
-	/**
-	 * Return whether a majority answered, with either yes or no.
-	 */
-	public synchronized boolean answered() {
-		return this.yes + this.refusals.size() >= this.quorum.majority();
+	public boolean isAgreed() {
+		return yes() >= this.quorum.majority();
 	}
 
 	/**
 	 * Return whether the refusals alone rule out a majority.
 	 */
-	public synchronized boolean refused() {
-		return this.quorum.size() - this.refusals.size() < this.quorum.majority();
+	public boolean isRefused() {
+		return this.quorum.size() - this.no.cardinality() < this.quorum.majority();
 	}
 
-	/**
-	 * Return the indexes of the masters that refused.
-	 */
-	public synchronized List<Integer> refusals() {
-		return List.copyOf(this.refusals);
-	}
-
-	/**
-	 * Return the indexes of the masters that failed, timed out or were skipped.
-	 */
-	public synchronized List<Integer> missing() {
-		return List.copyOf(this.missing);
+	public List<Master> refusals() {
+		return this.no.stream().mapToObj(this.quorum.masters()::get).toList();
 	}
 
 }

@@ -20,15 +20,14 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.function.ToLongFunction;
 
 import io.github.redlock.LockBusyException;
 import io.github.redlock.QuorumUnavailableException;
@@ -38,14 +37,12 @@ import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.master.AcquireReply.ClockSet;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.NewMaster;
-import io.github.redlock.quorum.master.AcquireReply.NotAsked;
 import io.github.redlock.quorum.master.AcquireReply.Reserved;
-import io.github.redlock.quorum.master.AcquireReply.Unknown;
+import io.github.redlock.quorum.master.Master;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replies of the masters so far, by the index of the master, and what they mean for a
- * {@link Round}. Immutable.
+ * The replies of the masters so far, and what they mean for a {@link Round}.
  */
 public final class Replies {
 
@@ -55,60 +52,28 @@ public final class Replies {
 
 	private final @Nullable AcquireReply[] replies;
 
-	private Replies(Quorum quorum, @Nullable AcquireReply[] replies) {
+	Replies(Quorum quorum) {
 		this.quorum = quorum;
-		this.replies = replies;
+		this.replies = new @Nullable AcquireReply[quorum.size()];
 	}
 
-	Replies(Quorum quorum, List<AcquireReply> replies) {
-		this(quorum, replies.toArray(AcquireReply[]::new));
+	void set(Master master, AcquireReply reply) {
+		this.replies[master.index()] = reply;
 	}
 
-	static Replies ofAll(Quorum quorum, @Nullable AcquireReply reply) {
-		@Nullable AcquireReply[] replies = new @Nullable AcquireReply[quorum.size()];
-		Arrays.fill(replies, reply);
-		return new Replies(quorum, replies);
+	@Nullable AcquireReply of(Master master) {
+		return this.replies[master.index()];
 	}
 
-	Replies with(int index, AcquireReply reply) {
-		@Nullable AcquireReply[] changed = this.replies.clone();
-		changed[index] = reply;
-		return new Replies(this.quorum, changed);
-	}
-
-	@Nullable AcquireReply of(int index) {
-		return this.replies[index];
-	}
-
-	int missing() {
-		return this.replies.length - count((reply) -> true);
-	}
-
-	/**
-	 * Return whether a master has refused the lock because of other callers.
-	 * @return whether it has not granted the lock, and may have this process in its queue
-	 */
-	static boolean isRefusal(@Nullable AcquireReply reply) {
-		return reply instanceof Busy || reply instanceof Reserved;
-	}
-
-	/**
-	 * Return whether a reply shows the state of the master, rather than a failure or an
-	 * error.
-	 */
-	static boolean showsState(AcquireReply reply) {
-		return !(reply instanceof Unknown || reply instanceof NotAsked);
-	}
-
-	List<Integer> indexes(Predicate<AcquireReply> kind) {
-		List<Integer> indexes = new ArrayList<>(this.replies.length);
-		for (int i = 0; i < this.replies.length; i++) {
-			AcquireReply reply = this.replies[i];
+	public List<Master> masters(Predicate<AcquireReply> kind) {
+		List<Master> masters = new ArrayList<>();
+		for (Master master : this.quorum.masters()) {
+			AcquireReply reply = of(master);
 			if (reply != null && kind.test(reply)) {
-				indexes.add(i);
+				masters.add(master);
 			}
 		}
-		return indexes;
+		return masters;
 	}
 
 	int count(Predicate<AcquireReply> kind) {
@@ -119,85 +84,70 @@ public final class Replies {
 		return count;
 	}
 
-	<R extends AcquireReply, V> List<V> collect(Class<R> type, Function<R, V> value) {
-		List<V> values = new ArrayList<>(this.replies.length);
-		for (AcquireReply reply : this.replies) {
-			if (type.isInstance(reply)) {
-				values.add(value.apply(type.cast(reply)));
-			}
-		}
-		return values;
-	}
-
 	/**
-	 * Return the replies as text for messages.
-	 * @param text formats a reply, or {@code null} for a missing one
-	 * @return the texts by the masters' names
+	 * Return the largest of a number in all replies, such as a token, or zero.
 	 */
-	Map<String, String> texts(Function<@Nullable AcquireReply, String> text) {
-		Map<String, String> texts = new LinkedHashMap<>();
-		for (int i = 0; i < this.replies.length; i++) {
-			texts.put(this.quorum.master(i).name(), text.apply(this.replies[i]));
+	public long max(ToLongFunction<AcquireReply> number) {
+		long max = 0;
+		for (AcquireReply reply : this.replies) {
+			max = (reply != null) ? Math.max(max, number.applyAsLong(reply)) : max;
 		}
-		return texts;
+		return max;
 	}
 
-	private int granted() {
+	int missing() {
+		return this.replies.length - count((reply) -> true);
+	}
+
+	int granted() {
 		return count(Granted.class::isInstance);
 	}
 
-	boolean isWon() {
-		return granted() >= this.quorum.majority();
-	}
-
 	/**
-	 * Return whether the missing replies can still decide the vote.
+	 * Return how many masters have granted or refused the lock.
 	 */
-	boolean isOpen() {
-		return !isWon() && granted() + missing() >= this.quorum.majority();
+	int votes() {
+		return granted() + count(AcquireReply::isRefusal);
+	}
+
+	boolean isWon() {
+		return isMajority(granted());
 	}
 
 	/**
-	 * Return whether a majority has granted or refused the lock, and the missing replies
-	 * decide the vote.
+	 * Return whether no majority can grant the lock any longer, and the missing replies
+	 * cannot change the reason. Without them, a missing quorum could look like a lock
+	 * that is held.
+	 */
+	boolean isLost() {
+		return !isMajority(granted() + missing()) && (isMajority(votes()) || !isMajority(votes() + missing()));
+	}
+
+	/**
+	 * Return whether a majority has voted, but the missing replies decide the round.
 	 */
 	boolean dependsOnMissingReplies() {
-		return isOpen() && granted() + refused() >= this.quorum.majority();
+		return isMajority(votes()) && !isWon() && !isLost();
 	}
 
-	private int refused() {
-		return count(Replies::isRefusal);
+	private boolean isMajority(int masters) {
+		return masters >= this.quorum.majority();
 	}
 
-	/**
-	 * Return whether the missing replies cannot change {@link #lossReason()}. Without
-	 * them, a missing quorum could look like a lock that is held.
-	 */
-	boolean showsWhyLost() {
-		int votes = granted() + refused();
-		return votes >= this.quorum.majority() || votes + missing() < this.quorum.majority();
-	}
-
-	/**
-	 * Return why the round is lost, once no majority can grant the lock any longer.
-	 */
 	Verdict lossReason() {
-		int granted = granted();
-		int reserved = count(Reserved.class::isInstance);
-		int refused = refused();
-		int undecided = count((reply) -> reply instanceof NewMaster || reply instanceof ClockSet);
-		if (refused == 0 && granted + undecided >= this.quorum.majority()) {
+		boolean refused = votes() > granted();
+		int unsettled = count((reply) -> reply instanceof NewMaster || reply instanceof ClockSet);
+		if (!refused && isMajority(granted() + unsettled)) {
 			return Verdict.MASTERS_UNSETTLED;
 		}
-		if (refused == 0 || granted + refused + missing() < this.quorum.majority()) {
+		if (!refused || !isMajority(votes() + missing())) {
 			return Verdict.NO_QUORUM;
 		}
-		int mostHeld = mostHeldByOneOwner();
-		int unknown = this.quorum.size() - granted - refused;
-		if (mostHeld > 0 && mostHeld + unknown >= this.quorum.majority()) {
+		Busy holder = likelyHolder();
+		if (holder != null && isMajority(heldBy(holder) + this.quorum.size() - votes())) {
 			return Verdict.BUSY;
 		}
-		return (reserved > 0) ? Verdict.RESERVED : Verdict.SPLIT;
+		return (count(Reserved.class::isInstance) > 0) ? Verdict.RESERVED : Verdict.SPLIT;
 	}
 
 	/**
@@ -209,17 +159,10 @@ public final class Replies {
 	}
 
 	/**
-	 * Return whether no master has granted the lock yet, but a missing reply can still
-	 * change that, so that {@link #isPartlyGranted()} applies.
+	 * Return whether a missing reply can still make {@link #isPartlyGranted()} true.
 	 */
 	public boolean mayBePartlyGranted() {
 		return holder() == null && granted() == 0 && missing() > 0;
-	}
-
-	// the number of masters on which a single owner holds the lock
-	private int mostHeldByOneOwner() {
-		List<String> owners = owners();
-		return owners.stream().mapToInt((owner) -> Collections.frequency(owners, owner)).max().orElse(0);
 	}
 
 	/**
@@ -230,87 +173,69 @@ public final class Replies {
 	}
 
 	/**
-	 * Return who holds the lock, if a majority of the masters agrees.
-	 * @return the reply of one of these masters, or {@code null}
+	 * Return who holds the lock, or {@code null} unless a majority agrees on that.
 	 */
 	public @Nullable Busy holder() {
-		return (mostHeldByOneOwner() >= this.quorum.majority()) ? likelyHolder() : null;
+		Busy holder = likelyHolder();
+		return (holder != null && isMajority(heldBy(holder))) ? holder : null;
 	}
 
 	/**
-	 * Return who holds the lock according to most of the masters that have refused it.
-	 * @return the reply of one of these masters, or {@code null} if none has
+	 * Return who holds the lock on most masters, or {@code null} if nobody does.
 	 */
 	@Nullable Busy likelyHolder() {
-		List<String> owners = owners();
-		return collect(Busy.class, Function.identity()).stream()
-			.max(Comparator.comparingInt((reply) -> Collections.frequency(owners, reply.owner())))
-			.orElse(null);
+		Busy holder = null;
+		for (AcquireReply reply : this.replies) {
+			if (reply instanceof Busy busy && (holder == null || heldBy(busy) > heldBy(holder))) {
+				holder = busy;
+			}
+		}
+		return holder;
 	}
 
-	List<String> owners() {
-		return collect(Busy.class, Busy::owner);
-	}
-
-	public List<Integer> grants() {
-		return indexes(Granted.class::isInstance);
-	}
-
-	List<Long> tokens() {
-		return collect(Granted.class, Granted::token);
+	private int heldBy(Busy holder) {
+		return count((reply) -> reply instanceof Busy busy && busy.owner().equals(holder.owner()));
 	}
 
 	/**
-	 * Return the largest fencing token that a master reported, with a grant or a refusal.
-	 * @return the token, or zero if none was reported
-	 */
-	public long largestToken() {
-		List<Long> tokens = new ArrayList<>(collect(Busy.class, Busy::token));
-		tokens.addAll(collect(Reserved.class, Reserved::token));
-		tokens.addAll(tokens());
-		return largest(tokens);
-	}
-
-	private static long largest(List<Long> numbers) {
-		return numbers.isEmpty() ? 0 : Collections.max(numbers);
-	}
-
-	/**
-	 * Return the largest ticket that a master reported.
-	 * @return the ticket, or zero if no process is waiting
-	 */
-	public long largestTicket() {
-		return largest(collect(AcquireReply.class, (reply) -> reply.queue().lastTicket()));
-	}
-
-	/**
-	 * Return how many processes are ahead of this one.
-	 * @return the median of the numbers that the masters have reported
+	 * Return how many processes are ahead of this one: the median of all replies.
 	 */
 	public int ahead() {
-		List<Integer> numbers = collect(AcquireReply.class, (reply) -> reply.queue().ahead());
-		Collections.sort(numbers);
+		List<Integer> numbers = sorted((reply) -> reply.queue().ahead());
 		return numbers.get((numbers.size() - 1) / 2);
 	}
 
 	/**
 	 * Return when a majority can grant the lock, according to the masters that have
-	 * answered: when the current leases and reservations have expired.
+	 * voted: when the current leases and reservations have expired.
 	 * @return the time from now, that of {@link ChronoUnit#FOREVER} if it is unknown
 	 */
 	public Duration majorityFreeAfter() {
-		List<Duration> ends = new ArrayList<>(collect(Granted.class, (granted) -> Duration.ZERO));
-		ends.addAll(collect(Busy.class, (busy) -> Objects.requireNonNullElse(busy.remaining(), NEVER)));
-		ends.addAll(collect(Reserved.class, Reserved::remaining));
-		Collections.sort(ends);
-		return ends.isEmpty() ? NEVER : ends.get(Math.min(this.quorum.majority(), ends.size()) - 1);
+		List<Duration> ends = sorted((reply) -> {
+			if (reply instanceof Busy busy) {
+				return Objects.requireNonNullElse(busy.remaining(), NEVER);
+			}
+			return (reply instanceof Reserved reserved) ? reserved.remaining()
+					: (reply instanceof Granted) ? Duration.ZERO : NEVER;
+		});
+		return (votes() == 0) ? NEVER : ends.get(Math.min(this.quorum.majority(), votes()) - 1);
+	}
+
+	private <V extends Comparable<V>> List<V> sorted(Function<AcquireReply, V> value) {
+		return Arrays.stream(this.replies).filter(Objects::nonNull).map(value).sorted().toList();
 	}
 
 	/**
-	 * Return the reply of each master as text, by the masters' names.
+	 * Return the replies as text, by the masters' names.
+	 * @param granted the text for a grant
 	 */
-	Map<String, String> answers() {
-		return texts((reply) -> Objects.toString(reply, "no answer needed: the other masters had already decided"));
+	Map<String, String> answers(String granted) {
+		Map<String, String> answers = new LinkedHashMap<>();
+		for (Master master : this.quorum.masters()) {
+			answers.put(master.name(), (of(master) instanceof Granted) ? granted
+					: Objects.toString(of(master), "no answer needed: the other masters had already decided"));
+		}
+		return answers;
 	}
 
 	/**
@@ -319,38 +244,29 @@ public final class Replies {
 	 * @param tried the time spent and the number of rounds, as text
 	 */
 	public RedLockException failure(Verdict verdict, List<String> keys, Duration lease, String tried) {
-		Map<String, String> answers = answers();
-		String text = answers.entrySet()
-			.stream()
-			.map((answer) -> answer.getKey() + ": " + answer.getValue())
-			.collect(Collectors.joining("; "));
-		int size = this.quorum.size();
-		int majority = this.quorum.majority();
-		if (verdict.isContended()) {
-			return busy(keys, tried, text);
+		Busy holder = holder();
+		if (verdict.isContended() && holder != null) {
+			return new LockBusyException("The lock on " + keys + " is " + holder
+					+ "; other processes ahead in the queue: " + ahead() + "; gave up " + tried, keys,
+					holder.instance());
 		}
+		Map<String, String> answers = answers("granted");
+		StringJoiner text = new StringJoiner("; ", " (", ")");
+		answers.forEach((master, answer) -> text.add(master + ": " + answer));
+		if (verdict.isContended()) {
+			return new LockBusyException("The lock on " + keys + " is still held elsewhere " + tried + text, keys);
+		}
+		String required = this.quorum.majority() + " of " + this.quorum.size();
 		String reason = switch (verdict) {
 			case TOO_LATE ->
-				"The lock on %s was granted too late: the lease of %s had almost expired".formatted(keys, lease);
-			case UNCONFIRMED ->
-				"The fencing token for the lock on %s was not confirmed: %d of %d masters must confirm it"
-					.formatted(keys, majority, size);
-			case CLOCKS_DIFFER ->
-				"The clocks of the masters differ by %d ms, so there is no fencing token for the lock on %s"
-					.formatted(this.quorum.clockDifference().toMillis(), keys);
-			default -> "No quorum for the lock on %s: %d of %d masters must grant it".formatted(keys, majority, size);
+				"The lock on " + keys + " was granted too late: the lease of " + lease + " had almost expired";
+			case UNCONFIRMED -> "The fencing token for the lock on " + keys + " was not confirmed: " + required
+					+ " masters must confirm it";
+			case CLOCKS_DIFFER -> "The clocks of the masters differ by " + this.quorum.clockDifference().toMillis()
+					+ " ms, so there is no fencing token for the lock on " + keys;
+			default -> "No quorum for the lock on " + keys + ": " + required + " masters must grant it";
 		};
-		return new QuorumUnavailableException("%s; gave up %s (%s)".formatted(reason, tried, text), keys, answers);
-	}
-
-	private LockBusyException busy(List<String> keys, String tried, String answers) {
-		Busy holder = holder();
-		if (holder == null) {
-			return new LockBusyException(
-					"The lock on %s is still held elsewhere %s (%s)".formatted(keys, tried, answers), keys);
-		}
-		return new LockBusyException("The lock on %s is %s; other processes ahead in the queue: %d; gave up %s"
-			.formatted(keys, holder, ahead(), tried), keys, holder.instance());
+		return new QuorumUnavailableException(reason + "; gave up " + tried + text, keys, answers);
 	}
 
 }

@@ -16,8 +16,6 @@
 
 package io.github.redlock.quorum.round;
 
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -25,6 +23,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 import io.github.redlock.quorum.time.Clocks;
+import io.github.redlock.quorum.time.EventLoop;
+import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +40,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RoundLimiter {
 
-	private static final Logger logger = System.getLogger(RoundLimiter.class.getName());
-
 	private static final int MIN_LIMIT = 16;
 
 	private static final int MAX_LIMIT = 512;
@@ -52,27 +50,19 @@ public final class RoundLimiter {
 
 	private final Clocks clocks;
 
-	private final Timer timer;
+	private final EventLoop loop;
 
-	// guarded by this
-	private final Queue<WaitingRound> waiting = new PriorityQueue<>();
+	private final Queue<WaitingRound> waiting = new PriorityQueue<>(
+			(one, other) -> Long.signum(one.since - other.since));
 
-	// guarded by this
 	private int limit = MIN_LIMIT;
 
-	// guarded by this
 	private int running;
 
-	/**
-	 * Whether a thread is beginning waiting rounds. A round may end while it begins, so
-	 * that recursive calls could overflow the stack. Guarded by this.
-	 */
-	private boolean beginning;
-
-	public RoundLimiter(Duration nodeTimeout, Clocks clocks, Timer timer) {
+	RoundLimiter(Duration nodeTimeout, Clocks clocks, EventLoop loop) {
 		this.longestRound = 2 * nodeTimeout.toNanos();
 		this.clocks = clocks;
-		this.timer = timer;
+		this.loop = loop;
 	}
 
 	/**
@@ -84,79 +74,44 @@ public final class RoundLimiter {
 	 * @param onTimeout runs if the round has not begun by then
 	 */
 	public void begin(long since, Supplier<CompletionStage<Verdict>> round, Duration timeout, Runnable onTimeout) {
-		synchronized (this) {
-			if (this.running >= this.limit || !this.waiting.isEmpty()) {
-				this.waiting.add(new WaitingRound(since, round, this.timer.schedule(onTimeout, timeout)));
-				return;
-			}
+		if (this.running < this.limit && this.waiting.isEmpty()) {
 			this.running++;
+			run(round);
 		}
-		run(round);
+		else {
+			this.waiting.add(new WaitingRound(since, round, this.loop.schedule(onTimeout, timeout)));
+		}
 	}
 
 	private void run(Supplier<CompletionStage<Verdict>> round) {
 		long start = this.clocks.nanoTime();
-		try {
-			round.get().whenComplete((verdict, failure) -> ended(verdict, this.clocks.nanoTime() - start));
-		}
-		catch (RuntimeException | Error ex) {
-			// otherwise, a transient lack of memory would block all later rounds
-			ended(Verdict.NO_QUORUM, 0);
-			logger.log(Level.WARNING, "A round could not begin", ex);
-		}
+		// also ends a round that cannot even begin
+		Futures.done()
+			.thenCompose((begun) -> round.get())
+			.whenComplete((verdict, failure) -> ended(verdict, this.clocks.nanoTime() - start));
 	}
 
 	private void ended(@Nullable Verdict verdict, long nanos) {
-		synchronized (this) {
-			this.running--;
-			if (nanos > this.longestRound) {
-				this.limit = Math.max(MIN_LIMIT, this.limit - this.limit / DECREASE_DIVISOR);
-			}
-			else if (!this.waiting.isEmpty() && verdict != Verdict.NO_QUORUM) {
-				this.limit = Math.min(MAX_LIMIT, this.limit + 1);
-			}
-			if (this.beginning) {
-				return;
-			}
-			this.beginning = true;
+		this.running--;
+		if (nanos > this.longestRound) {
+			this.limit = Math.max(MIN_LIMIT, this.limit - this.limit / DECREASE_DIVISOR);
 		}
-		try {
-			for (Supplier<CompletionStage<Verdict>> next = next(); next != null; next = next()) {
-				run(next);
-			}
+		else if (!this.waiting.isEmpty() && verdict != Verdict.NO_QUORUM) {
+			this.limit = Math.min(MAX_LIMIT, this.limit + 1);
 		}
-		catch (RuntimeException | Error ex) {
-			stopBeginning();
-			throw ex;
+		while (this.running < this.limit && !this.waiting.isEmpty()) {
+			WaitingRound first = this.waiting.remove();
+			first.timeout.cancel();
+			this.running++;
+			this.loop.execute(() -> run(first.round));
 		}
 	}
 
-	private synchronized void stopBeginning() {
-		this.beginning = false;
-	}
-
-	private synchronized @Nullable Supplier<CompletionStage<Verdict>> next() {
-		if (this.running >= this.limit || this.waiting.isEmpty()) {
-			this.beginning = false;
-			return null;
-		}
-		this.running++;
-		WaitingRound first = this.waiting.remove();
-		first.timeout.cancel();
-		return first.round;
-	}
-
-	public synchronized int waiting() {
+	public int waiting() {
 		return this.waiting.size();
 	}
 
-	private record WaitingRound(long since, Supplier<CompletionStage<Verdict>> round,
-			Timer.Cancellable timeout) implements Comparable<WaitingRound> {
-
-		@Override
-		public int compareTo(WaitingRound other) {
-			return Long.signum(this.since - other.since);
-		}
+	private record WaitingRound(long since, Supplier<CompletionStage<Verdict>> round, Timer.Cancellable timeout) {
 
 	}
 

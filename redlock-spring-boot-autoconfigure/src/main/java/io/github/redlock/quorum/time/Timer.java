@@ -37,6 +37,10 @@ public interface Timer {
 	@FunctionalInterface
 	interface Cancellable {
 
+		/** Stands for no task. */
+		Cancellable NONE = () -> {
+		};
+
 		/**
 		 * Cancel the task unless it has already started.
 		 */

@@ -15,7 +15,8 @@
  */
 
 /**
- * Time as the lock engine sees it: two clocks, a timer, and spans of time.
+ * Time as the lock engine sees it: two clocks, spans of time, and the event loop that
+ * runs its tasks, now or later.
  */
 @NullMarked
 package io.github.redlock.quorum.time;

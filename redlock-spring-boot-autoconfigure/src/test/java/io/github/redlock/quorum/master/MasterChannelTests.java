@@ -27,28 +27,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import io.github.redlock.quorum.time.Clocks;
+import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Timer;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 /**
  * Tests for {@link MasterChannel}.
  */
-class MasterChannelTests implements Clocks, Timer, InvocationHandler {
+class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChannel.Listener {
 
 	private static final Duration NODE_TIMEOUT = Duration.ofMillis(50);
 
 	private static final Duration LEASE = Duration.ofSeconds(10);
 
+	private final EventLoop loop = new EventLoop(Runnable::run, this);
+
 	private final MasterChannel channel = new MasterChannel(
 			(LockNode) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] { LockNode.class }, this),
-			NODE_TIMEOUT, this, this, () -> this.loaded, () -> this.missed++);
+			NODE_TIMEOUT, this, this.loop, new CongestionControl(NODE_TIMEOUT, () -> this.loaded), this);
 
 	/** The names of the requests in each message. */
 	private final List<List<String>> messages = new ArrayList<>();
@@ -64,8 +64,6 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler {
 	private int missed;
 
 	private boolean loaded;
-
-	private boolean senderBusy;
 
 	private String failing = "";
 
@@ -200,30 +198,27 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler {
 	}
 
 	@Test
-	void requestsThatAreMadeWhileTheSenderIsBusyTravelTogether() {
-		this.senderBusy = true;
-		List.of("a", "b", "c").forEach(this::send);
-		assertThat(this.messages).isEmpty();
-		this.senderBusy = false;
-		pass(1);
+	void requestsThatAreMadeWhileTheLoopIsBusyTravelTogether() {
+		this.loop.execute(() -> List.of("a", "b", "c").forEach(this::send));
 		assertThat(this.messages).containsExactly(List.of("a", "b", "c"));
 	}
 
-	@ParameterizedTest
-	@ValueSource(strings = { "runOnSender", "batch" })
-	void continuesAfterAnError(String failing) {
-		this.failing = failing;
-		catchThrowable(() -> send("a"));
+	@Test
+	void continuesAfterAnError() {
+		this.failing = "batch";
+		CompletionStage<String> lost = send("a");
 		this.failing = "";
 		send("b");
 		assertThat(this.messages).last().asInstanceOf(InstanceOfAssertFactories.LIST).contains("b");
+		pass(70);
+		assertThat(lost.toCompletableFuture()).isCompletedExceptionally();
 	}
 
 	@Test
 	void failsUnansweredAndLaterRequestsOnceClosed() {
 		List<CompletionStage<String>> answers = new ArrayList<>();
 		List.of("sent", "sent too", "queued").forEach((name) -> answers.add(send(name)));
-		this.channel.close();
+		this.loop.execute(this.channel::close);
 		answers.add(send("later"));
 		assertThat(answers).allSatisfy((answer) -> assertThat(answer.toCompletableFuture()).isCompletedExceptionally());
 		assertThat(this.messages).containsExactly(List.of("sent"), List.of("sent too"));
@@ -234,7 +229,13 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler {
 	}
 
 	private CompletionStage<String> send(String name, int keys) {
-		return this.channel.send(request(name, keys), () -> sent(name), (answer, failure) -> this.late.add(answer));
+		CompletableFuture<String> first = new CompletableFuture<>();
+		this.loop.execute(() -> this.channel.send(request(name, keys), () -> sent(name), (answer, failure) -> {
+			if (!((failure != null) ? first.completeExceptionally(failure) : first.complete(answer))) {
+				this.late.add(answer);
+			}
+		}));
+		return first;
 	}
 
 	private void sendFirst(String name) {
@@ -242,7 +243,8 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler {
 	}
 
 	private void sendFirst(String name, int keys) {
-		this.channel.sendUrgent(request(name, keys), () -> sent(name), (answer, failure) -> this.late.add(answer));
+		this.loop.execute(() -> this.channel.sendUrgent(request(name, keys), () -> sent(name), (answer, failure) -> {
+		}));
 	}
 
 	private static LockRequest request(String owner, int keys) {
@@ -277,10 +279,16 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler {
 		if (method.getName().equals("batch")) {
 			this.messages.add(new ArrayList<>());
 		}
-		if (method.getName().equals("runOnSender") && this.senderBusy) {
-			return schedule((Runnable) arguments[0], Duration.ZERO);
-		}
 		return InvocationHandler.invokeDefault(proxy, method, arguments);
+	}
+
+	@Override
+	public void completed(@Nullable Object answer, @Nullable Throwable failure, long sent, long received) {
+	}
+
+	@Override
+	public void missed() {
+		this.missed++;
 	}
 
 	@Override

@@ -88,17 +88,6 @@ class ObservedClockTests {
 	}
 
 	@Test
-	void doesNotCompareTheClocksOfTwoServers() {
-		reply(0, 1, 0);
-		reply(100, 1, 10_100);
-		this.clock.reset();
-		assertThat(this.clock.hasStepped()).isFalse();
-		reply(200, 1, 70_000);
-		assertThat(this.clock.step()).isZero();
-		assertThat(this.clock.at(TimeUnit.MILLISECONDS.toNanos(200))).isBetween(EPOCH + 69_990_000, EPOCH + 70_000_000);
-	}
-
-	@Test
 	void excludesASuspensionFromTheReportedStep() {
 		MicrosRange suspension = new MicrosRange(599_999_000, 600_001_000);
 		reply(0, 1, 0);

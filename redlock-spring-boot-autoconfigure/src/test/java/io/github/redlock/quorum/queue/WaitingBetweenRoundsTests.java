@@ -28,10 +28,10 @@ import java.util.stream.Stream;
 
 import io.github.redlock.quorum.QuorumObserver;
 import io.github.redlock.quorum.master.LockNode;
-import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.QuorumSettings;
 import io.github.redlock.quorum.time.Clocks;
+import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -64,14 +64,14 @@ class WaitingBetweenRoundsTests implements Clocks {
 
 	@Test
 	void asksWhenAMajorityAnnouncesThatThisProcessIsNext() {
-		RetrySchedule waiting = refused();
+		refused();
 		announce(1, 0);
 		announce(1, 0);
 		assertThat(this.asked).isZero();
 		announce(2, 0);
 		assertThat(this.asked).isOne();
-		assertThat(waiting.claimRound()).isTrue();
-		assertThat(waiting.claimRound()).isFalse();
+		announce(0, 0);
+		assertThat(this.asked).isOne();
 	}
 
 	@Test
@@ -80,24 +80,23 @@ class WaitingBetweenRoundsTests implements Clocks {
 		announce(1, 0);
 		assertThat(this.asked).isZero();
 		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT);
-		waiting.claimRound();
+		beginRound(waiting);
 		waiting.resetAnnouncements();
 		announce(1, 0);
-		waiting.awaitTurn(LONG, List.of());
+		waiting.awaitTurn(LONG, List.of(), false);
 		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT);
-		waiting.claimRound();
+		beginRound(waiting);
 		waiting.resetAnnouncements();
-		waiting.awaitTurn(LONG, List.of());
+		waiting.awaitTurn(LONG, List.of(), false);
 		assertThat(lastPause()).isEqualTo(LONG);
 	}
 
 	@Test
 	void aReleaseOnAMinorityDoesNotEndThePauseIfAllReleasesAreAnnounced() {
 		RetrySchedule waiting = refused();
-		waiting.subscribe(true);
-		waiting.claimRound();
+		beginRound(waiting);
 		waiting.resetAnnouncements();
-		waiting.awaitTurn(LONG, List.of());
+		waiting.awaitTurn(LONG, List.of(), true);
 		int pauses = this.pauses.size();
 		announce(1, 0);
 		assertThat(this.pauses).hasSize(pauses);
@@ -114,8 +113,8 @@ class WaitingBetweenRoundsTests implements Clocks {
 	@Test
 	void announcementsNeverPostponeTheNextRound() {
 		RetrySchedule waiting = refused();
-		waiting.claimRound();
-		waiting.awaitTurn(NODE_TIMEOUT, List.of());
+		beginRound(waiting);
+		waiting.awaitTurn(NODE_TIMEOUT, List.of(), false);
 		int pauses = this.pauses.size();
 		announceAll(1);
 		assertThat(this.pauses).hasSize(pauses);
@@ -124,30 +123,30 @@ class WaitingBetweenRoundsTests implements Clocks {
 	@Test
 	void asksAgainAtOnceIfTheLockWasReleasedDuringTheRound() {
 		RetrySchedule waiting = refused();
-		waiting.claimRound();
+		beginRound(waiting);
 		waiting.resetAnnouncements();
 		announceAll(0);
 		assertThat(this.asked).isZero();
-		waiting.awaitTurn(LONG, List.of());
+		waiting.awaitTurn(LONG, List.of(), false);
 		assertThat(this.asked).isOne();
 	}
 
 	@Test
 	void ignoresAnnouncementsFromBeforeTheRound() {
 		RetrySchedule waiting = refused();
-		waiting.claimRound();
+		beginRound(waiting);
 		announceAll(0);
 		waiting.resetAnnouncements();
-		waiting.awaitTurn(LONG, List.of());
+		waiting.awaitTurn(LONG, List.of(), false);
 		assertThat(this.asked).isZero();
 	}
 
 	@Test
 	void countsTheMastersThatHaveGrantedTheLockItself() {
 		RetrySchedule waiting = refused();
-		waiting.claimRound();
+		beginRound(waiting);
 		waiting.resetAnnouncements();
-		waiting.awaitTurn(LONG, List.of(0));
+		waiting.awaitTurn(LONG, this.quorum.masters().subList(0, 1), false);
 		assertThat(this.asked).isZero();
 		announce(2, 0);
 		assertThat(this.asked).isOne();
@@ -156,7 +155,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 	@Test
 	void announcementsDoNotEndABackOff() {
 		RetrySchedule waiting = refused();
-		waiting.claimRound();
+		beginRound(waiting);
 		waiting.resetAnnouncements();
 		announceAll(0);
 		waiting.backOff(LONG);
@@ -168,18 +167,16 @@ class WaitingBetweenRoundsTests implements Clocks {
 	void missesNoAnnouncementBeforeItsListenerIsAdded() {
 		refused().end();
 		RetrySchedule next = new RetrySchedule(this.quorum, this.announcements, KEYS, () -> this.asked++);
-		next.claimRound();
+		beginRound(next);
 		next.resetAnnouncements();
 		announceAll(0);
-		next.subscribe(false);
-		next.awaitTurn(LONG, List.of());
+		next.awaitTurn(LONG, List.of(), false);
 		assertThat(this.asked).isOne();
 	}
 
 	@Test
 	void asksOnceMoreAfterSubscribing() {
-		RetrySchedule waiting = waiting();
-		waiting.subscribe(false);
+		waiting();
 		assertThat(this.asked).isZero();
 		subscribeAll();
 		assertThat(this.asked).isOne();
@@ -187,8 +184,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 
 	@Test
 	void asksOnceMoreAfterSubscribingEvenIfAMasterHangs() {
-		RetrySchedule waiting = waiting();
-		waiting.subscribe(false);
+		waiting();
 		subscribe(0);
 		assertThat(this.asked).isZero();
 		subscribe(2);
@@ -199,9 +195,10 @@ class WaitingBetweenRoundsTests implements Clocks {
 	void subscribesToAllReleasesIfTheHolderDoesNotQueue() {
 		RetrySchedule waiting = refused();
 		assertThat(this.nodes).allSatisfy((node) -> assertThat(node.recipients).containsExactly("this"));
-		waiting.subscribe(true);
-		waiting.subscribe(true);
-		waiting.subscribe(false);
+		for (boolean foreignHolder : List.of(true, true, false)) {
+			beginRound(waiting);
+			waiting.awaitTurn(LONG, List.of(), foreignHolder);
+		}
 		assertThat(this.nodes)
 			.allSatisfy((node) -> assertThat(node.recipients).containsExactly("this", LockNode.ALL_RELEASES));
 	}
@@ -209,10 +206,9 @@ class WaitingBetweenRoundsTests implements Clocks {
 	@Test
 	void runsOneRoundAtATime() {
 		RetrySchedule waiting = refused();
-		waiting.claimRound();
+		beginRound(waiting);
 		waiting.scheduleRound(Duration.ZERO);
 		assertThat(this.asked).isZero();
-		assertThat(waiting.claimRound()).isFalse();
 	}
 
 	@Test
@@ -220,15 +216,20 @@ class WaitingBetweenRoundsTests implements Clocks {
 		RetrySchedule waiting = refused();
 		waiting.end();
 		announceAll(0);
+		waiting.scheduleRound(Duration.ZERO);
 		assertThat(this.asked).isZero();
-		assertThat(waiting.claimRound()).isFalse();
+	}
+
+	private void beginRound(RetrySchedule schedule) {
+		schedule.scheduleRound(Duration.ZERO);
+		this.asked = 0;
 	}
 
 	private RetrySchedule waiting() {
 		RetrySchedule waiting = new RetrySchedule(this.quorum, this.announcements, KEYS, () -> this.asked++);
-		waiting.claimRound();
+		beginRound(waiting);
 		waiting.resetAnnouncements();
-		waiting.awaitTurn(LONG, List.of());
+		waiting.awaitTurn(LONG, List.of(), false);
 		return waiting;
 	}
 
@@ -238,11 +239,10 @@ class WaitingBetweenRoundsTests implements Clocks {
 	 */
 	private RetrySchedule refused() {
 		RetrySchedule waiting = waiting();
-		waiting.subscribe(false);
 		subscribeAll();
-		waiting.claimRound();
+		beginRound(waiting);
 		waiting.resetAnnouncements();
-		waiting.awaitTurn(LONG, List.of());
+		waiting.awaitTurn(LONG, List.of(), false);
 		this.asked = 0;
 		return waiting;
 	}
@@ -278,7 +278,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 			};
 		};
 		List<LockNode> masters = this.nodes.stream().map(AnnouncingNode::proxy).toList();
-		return new Quorum(Master.ofAll(masters, NODE_TIMEOUT, this, timer, QuorumObserver.NONE), settings, this, timer);
+		return Quorum.of(masters, settings, this, new EventLoop(Runnable::run, timer), QuorumObserver.NONE);
 	}
 
 	@Override
@@ -305,13 +305,16 @@ class WaitingBetweenRoundsTests implements Clocks {
 		}
 
 		@Override
-		public Object invoke(Object proxy, Method method, @Nullable Object[] arguments) {
+		public @Nullable Object invoke(Object proxy, Method method, @Nullable Object[] arguments) {
 			if (method.getName().equals("subscribe")) {
 				this.recipients.add((String) arguments[1]);
 				this.subscribed.add((Runnable) arguments[2]);
 				this.listeners.add((IntConsumer) arguments[3]);
 				return (Timer.Cancellable) () -> {
 				};
+			}
+			if (method.getName().equals("setAgreedTime")) {
+				return null;
 			}
 			if (method.getName().equals("name")) {
 				return "master";

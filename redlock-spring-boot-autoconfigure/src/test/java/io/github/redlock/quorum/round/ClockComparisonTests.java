@@ -20,15 +20,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.github.redlock.quorum.QuorumObserver;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.Unknown;
-import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.master.MasterStatus.Condition;
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.Moment;
+import io.github.redlock.quorum.time.Timer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,12 +45,9 @@ class ClockComparisonTests implements Clocks {
 		.limit(3)
 		.toList();
 
-	private final Quorum quorum = new Quorum(Master.ofAll(this.masters.stream().map(RecordingMaster::node).toList(),
-			Duration.ofMillis(50), this, (task, delay) -> () -> {
-			}, QuorumObserver.NONE), new QuorumSettings(Duration.ofMillis(50), Duration.ofMillis(5),
-					Duration.ofMillis(100), Duration.ofMinutes(1)),
-			this, (task, delay) -> () -> {
-			});
+	private final Quorum quorum = RecordingMaster.quorum(this.masters, new QuorumSettings(Duration.ofMillis(50),
+			Duration.ofMillis(5), Duration.ofMillis(100), Duration.ofMinutes(1)), this,
+			(task, delay) -> Timer.Cancellable.NONE);
 
 	private final ClockComparison comparison = new ClockComparison(this.quorum);
 
@@ -76,6 +73,15 @@ class ClockComparisonTests implements Clocks {
 		this.masters.get(1).millisAhead = 10_000;
 		assertThat(compare(0, 1, 2)).containsExactly(1);
 		assertThat(compare(0, 1, 2)).isEmpty();
+	}
+
+	@Test
+	void doesNotCompareTheClocksOfTwoServers() {
+		this.masters.get(1).server = "promoted";
+		this.masters.get(1).millisAhead = 10_000;
+		assertThat(compare(0, 1, 2)).isEmpty();
+		this.masters.get(1).millisAhead = 0;
+		assertThat(compare(0, 1, 2)).containsExactly(1);
 	}
 
 	@Test
@@ -134,7 +140,7 @@ class ClockComparisonTests implements Clocks {
 		Thread.sleep(20);
 		far.forEach((master) -> master.answeredAt = time);
 		far.forEach((master) -> master.acquired.complete(new Granted(1)));
-		this.comparison.compare(Replies.ofAll(this.quorum, new Granted(1)), asked);
+		compare(asked, 0, 1, 2);
 		return quarantined();
 	}
 
@@ -241,18 +247,21 @@ class ClockComparisonTests implements Clocks {
 		for (int i = 0; i < 2; i++) {
 			Moment asked = this.comparison.begin();
 			ask(answering);
-			Replies replies = Replies.ofAll(this.quorum, new Unknown("no answer", this.others));
-			for (int index : answering) {
-				replies = replies.with(index, new Granted(1));
-			}
-			this.comparison.compare(replies, asked);
+			compare(asked, answering);
 		}
 		return quarantined();
 	}
 
+	private void compare(Moment asked, int... answering) {
+		Replies replies = RecordingMaster.replies(this.quorum,
+				(index) -> IntStream.of(answering).anyMatch((each) -> each == index) ? new Granted(1)
+						: new Unknown("no answer", this.others));
+		this.quorum.loop().execute(() -> this.comparison.compare(replies, asked));
+	}
+
 	private void ask(int... indexes) {
 		for (int index : indexes) {
-			this.quorum.masters().get(index).inspect(List.of("key"));
+			RecordingMaster.inspect(this.quorum, index);
 		}
 	}
 

@@ -19,14 +19,13 @@ package io.github.redlock.quorum.round;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
-import io.github.redlock.quorum.QuorumObserver;
 import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.NewMaster;
 import io.github.redlock.quorum.master.AcquireReply.NotAsked;
 import io.github.redlock.quorum.master.AcquireReply.Unknown;
-import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.master.MasterStatus.Condition;
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.Timer;
@@ -149,7 +148,7 @@ class MasterAdmissionTests {
 
 	private void reportData(int master) {
 		this.masters.get(master).acquired.complete(new Granted(1));
-		this.quorum.masters().get(master).inspect(List.of("key"));
+		RecordingMaster.inspect(this.quorum, master);
 	}
 
 	private boolean settle(Duration age, AcquireReply... replies) {
@@ -157,11 +156,10 @@ class MasterAdmissionTests {
 	}
 
 	private static boolean settle(Quorum quorum, Duration age, AcquireReply... replies) {
-		Replies all = Replies.ofAll(quorum, null);
-		for (int i = 0; i < replies.length; i++) {
-			all = all.with(i, replies[i]);
-		}
-		return MasterAdmission.settle(quorum, all, age, MasterAdmission.SETTLING);
+		Replies all = RecordingMaster.replies(quorum, (index) -> replies[index]);
+		return CompletableFuture
+			.supplyAsync(() -> MasterAdmission.settle(quorum, all, age, MasterAdmission.SETTLING), quorum.loop())
+			.join();
 	}
 
 	private void assertCalls(String... calls) {
@@ -175,8 +173,7 @@ class MasterAdmissionTests {
 	private Quorum quorum(Duration maxLease) {
 		Duration endless = Duration.ofHours(1);
 		QuorumSettings settings = new QuorumSettings(endless, SHORT, SHORT, maxLease);
-		return new Quorum(Master.ofAll(this.masters.stream().map(RecordingMaster::node).toList(), endless,
-				Clocks.system(), this::schedule, QuorumObserver.NONE), settings, Clocks.system(), this::schedule);
+		return RecordingMaster.quorum(this.masters, settings, Clocks.system(), this::schedule);
 	}
 
 	private Timer.Cancellable schedule(Runnable task, Duration delay) {

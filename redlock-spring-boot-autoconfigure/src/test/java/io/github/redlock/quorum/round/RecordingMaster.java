@@ -24,7 +24,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 
+import io.github.redlock.quorum.QuorumObserver;
 import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.ErrorReplyException;
@@ -32,6 +34,8 @@ import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.TimedReply;
 import io.github.redlock.quorum.time.Clocks;
+import io.github.redlock.quorum.time.EventLoop;
+import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +54,9 @@ final class RecordingMaster implements InvocationHandler {
 	/** The offset of the wall clock. */
 	long millisAhead;
 
+	/** Which server of a group answers. */
+	String server = "";
+
 	/** When the next answers were given, or zero for the current time. */
 	long answeredAt;
 
@@ -64,6 +71,25 @@ final class RecordingMaster implements InvocationHandler {
 		RecordingMaster master = new RecordingMaster();
 		master.acquired.complete(reply);
 		return master;
+	}
+
+	/**
+	 * Create a quorum whose event loop runs on the calling thread.
+	 */
+	static Quorum quorum(List<RecordingMaster> masters, QuorumSettings settings, Clocks clocks, Timer timer) {
+		return Quorum.of(masters.stream().map(RecordingMaster::node).toList(), settings, clocks,
+				new EventLoop(Runnable::run, timer), QuorumObserver.NONE);
+	}
+
+	static void inspect(Quorum quorum, int index) {
+		quorum.loop().execute(() -> quorum.masters().get(index).inspect(List.of("key"), (reply) -> {
+		}));
+	}
+
+	static Replies replies(Quorum quorum, IntFunction<AcquireReply> reply) {
+		Replies replies = new Replies(quorum);
+		quorum.masters().forEach((master) -> replies.set(master, reply.apply(master.index())));
+		return replies;
 	}
 
 	LockNode node() {
@@ -93,7 +119,7 @@ final class RecordingMaster implements InvocationHandler {
 
 	private TimedReply timed(AcquireReply reply) {
 		long now = (this.answeredAt != 0) ? this.answeredAt : Clocks.system().wallMicros();
-		return new TimedReply(reply, now + TimeUnit.MILLISECONDS.toMicros(this.millisAhead));
+		return new TimedReply(reply, now + TimeUnit.MILLISECONDS.toMicros(this.millisAhead), this.server);
 	}
 
 	private Object record(String call, CompletionStage<?> answer) {

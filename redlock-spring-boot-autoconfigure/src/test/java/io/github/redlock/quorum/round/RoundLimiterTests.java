@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.github.redlock.quorum.time.Clocks;
+import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Timer;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +38,8 @@ class RoundLimiterTests implements Clocks, Timer {
 
 	private static final Duration WAIT_TIME = Duration.ofSeconds(5);
 
-	private final RoundLimiter limiter = new RoundLimiter(Duration.ofMillis(50), this, this);
+	private final RoundLimiter limiter = new RoundLimiter(Duration.ofMillis(50), this,
+			new EventLoop(Runnable::run, this));
 
 	private final List<CompletableFuture<Verdict>> running = new ArrayList<>();
 

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.github.redlock.quorum.QuorumObserver;
+import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.ErrorReplyException;
@@ -35,6 +36,7 @@ import io.github.redlock.quorum.master.MasterStatus;
 import io.github.redlock.quorum.master.MasterStatus.Condition;
 import io.github.redlock.quorum.master.QueueState;
 import io.github.redlock.quorum.time.Clocks;
+import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Moment;
 import io.github.redlock.quorum.time.Timer;
 import org.junit.jupiter.api.Test;
@@ -47,24 +49,33 @@ import static org.assertj.core.api.Assertions.within;
  */
 class RoundTests {
 
-	private static final QuorumSettings SETTINGS = new QuorumSettings(Duration.ofMillis(50), Duration.ofMillis(5),
+	private static final Duration ENDLESS = Duration.ofHours(1);
+
+	private static final QuorumSettings SETTINGS = new QuorumSettings(ENDLESS, Duration.ofMillis(5),
 			Duration.ofMillis(100), Duration.ofMinutes(1));
 
 	private static final LockRequest REQUEST = new LockRequest(List.of("a"), "owner", Duration.ofSeconds(5));
-
-	private static final Duration ENDLESS = Duration.ofHours(1);
 
 	private final RecordingMaster master = new RecordingMaster();
 
 	private final List<Runnable> scheduled = new ArrayList<>();
 
+	/** Those of the last quorum. */
+	private List<Master> masters = List.of();
+
+	private final EventLoop loop = new EventLoop(Runnable::run, this::never);
+
 	private final Quorum quorum = quorum(List.of(this.master));
 
 	@Test
-	void asksNoMasterOnceAbandoned() {
+	void asksNoMasterIfItIsAbandonedAtOnce() {
 		Round round = round(this.quorum, REQUEST);
-		round.abandon();
-		assertThat(round.begin()).isCompletedWithValue(Verdict.NO_QUORUM);
+		CompletableFuture<Verdict> verdict = this.loop.submit(() -> {
+			CompletableFuture<Verdict> begun = round.begin();
+			round.abandon();
+			return begun;
+		});
+		assertThat(verdict).isCompletedWithValue(Verdict.NO_QUORUM);
 		assertThat(this.master.calls).isEmpty();
 	}
 
@@ -72,17 +83,17 @@ class RoundTests {
 	void releasesOnlyOnMastersThatWereAsked() throws Exception {
 		Master master = suspend();
 		Round first = round(this.quorum, REQUEST);
-		first.begin();
-		first.release();
-		master.sendWithoutLimit();
-		assertThat(this.master.calls).isEmpty();
+		this.loop.submit(first::begin);
+		this.loop.submit(first::release);
+		this.loop.execute(() -> master.drain(Master.IGNORED));
+		assertThat(this.master.calls).containsExactly("ping");
 	}
 
 	@Test
 	void sendsPendingReleasesAtOnceWhenAMasterIsBack() throws Exception {
 		Master master = suspend();
 		master.releaseLater(REQUEST);
-		master.maintain();
+		this.loop.execute(master::maintain);
 		assertThat(this.master.calls).containsExactly("ping");
 		this.master.pinged.complete(null);
 		assertThat(master.isSuspended()).isFalse();
@@ -124,27 +135,27 @@ class RoundTests {
 		Master master = this.quorum.masters().get(0);
 		CompletableFuture<Boolean> late = new CompletableFuture<>();
 		this.master.released = late;
-		master.release(REQUEST, 1, false);
+		this.loop.execute(() -> master.release(REQUEST, 1, false, Master.IGNORED));
 		master.releaseLater(REQUEST);
 		late.complete(true);
-		master.maintain();
+		this.loop.execute(master::maintain);
 		assertThat(this.master.calls).containsExactly("release 1");
 	}
 
 	@Test
 	void countsAnErrorAsAnAnswer() {
 		Round round = round(this.quorum, REQUEST);
-		CompletableFuture<Verdict> verdict = round.begin();
+		CompletableFuture<Verdict> verdict = this.loop.submit(round::begin);
 		this.master.acquired.completeExceptionally(new ErrorReplyException("OOM"));
 		assertThat(verdict).isCompletedWithValue(Verdict.NO_QUORUM);
 		assertThat(this.master.calls).containsExactly("acquire", "release 0");
-		assertThat(round.replies().answers()).containsEntry("master", "failed: OOM");
+		assertThat(round.replies().answers("granted")).containsEntry("master", "failed: OOM");
 	}
 
 	@Test
 	void missingQuorumDoesNotLookLikeAHeldLock() {
 		List<RecordingMaster> masters = List.of(new RecordingMaster(), new RecordingMaster(), new RecordingMaster());
-		CompletableFuture<Verdict> verdict = round(quorum(masters), REQUEST).begin();
+		CompletableFuture<Verdict> verdict = this.loop.submit(round(quorum(masters), REQUEST)::begin);
 		masters.get(0).acquired.complete(new Busy(Duration.ofSeconds(5), 1, "other", QueueState.NONE, null));
 		masters.get(1).acquired.completeExceptionally(new ErrorReplyException("OOM"));
 		assertThat(verdict).isNotDone();
@@ -155,35 +166,34 @@ class RoundTests {
 	@Test
 	void retriesTheReleaseAfterAFailedRepair() {
 		Round round = round(this.quorum, REQUEST);
-		round.begin();
+		this.loop.submit(round::begin);
 		this.master.acquired.completeExceptionally(new ErrorReplyException("MISCONF"));
 		this.master.released = CompletableFuture.failedStage(new ErrorReplyException("MISCONF"));
-		round.release();
+		this.loop.submit(round::release);
 		Master master = this.quorum.masters().get(0);
 		assertThat(releasesOfNextMaintenance(master)).isZero();
-		round.prepareRepair(0);
-		round.repair(0, REQUEST.lease());
+		repair(round, 0);
 		this.master.repaired.completeExceptionally(new ErrorReplyException("MISCONF"));
-		round.release();
+		this.loop.submit(round::release);
 		assertThat(releasesOfNextMaintenance(master)).isOne();
 	}
 
 	@Test
 	void releaseCountsRequestsThatMayStillArrive() {
 		Round round = round(this.quorum, REQUEST);
-		round.begin();
-		round.release();
+		this.loop.submit(round::begin);
+		this.loop.submit(round::release);
 		this.master.acquired.complete(new Granted(1));
-		round.release();
+		this.loop.submit(round::release);
 		assertThat(this.master.calls).containsExactly("acquire", "release 1", "release 0");
 	}
 
 	@Test
 	void releasesALockThatIsGrantedAfterItsRelease() {
 		Round round = round(this.quorum, REQUEST);
-		round.begin();
+		this.loop.submit(round::begin);
 		this.master.released = CompletableFuture.completedStage(false);
-		round.release();
+		this.loop.submit(round::release);
 		this.master.acquired.complete(new Granted(1));
 		assertThat(releasesOfNextMaintenance(this.quorum.masters().get(0))).isOne();
 	}
@@ -191,11 +201,10 @@ class RoundTests {
 	@Test
 	void rejectsAllLateRequestsOnARepairedMaster() {
 		Round round = round(quorum(List.of(this.master, granting(), granting())), REQUEST);
-		assertThat(round.begin()).isCompletedWithValue(Verdict.WON);
-		round.prepareRepair(0);
-		round.repair(0, REQUEST.lease());
+		assertThat(this.loop.submit(round::begin)).isCompletedWithValue(Verdict.WON);
+		repair(round, 0);
 		this.master.repaired.complete(new Granted(1));
-		round.release();
+		this.loop.submit(round::release);
 		assertThat(this.master.calls).containsExactly("acquire", "repair", "release " + Integer.MAX_VALUE);
 	}
 
@@ -204,9 +213,9 @@ class RoundTests {
 		Quorum quorum = quorum(List.of(this.master, granting(), granting()));
 		suspend(quorum.masters().get(0));
 		Round round = round(quorum, REQUEST);
-		assertThat(round.begin()).isCompletedWithValue(Verdict.WON);
-		round.prepareRepair(0);
-		round.release();
+		assertThat(this.loop.submit(round::begin)).isCompletedWithValue(Verdict.WON);
+		repair(round, 0);
+		this.loop.submit(round::release);
 		assertThat(this.master.calls).endsWith("release " + Integer.MAX_VALUE);
 	}
 
@@ -215,20 +224,19 @@ class RoundTests {
 		Busy refusal = new Busy(Duration.ofSeconds(1), 1, "another", QueueState.NONE, null);
 		RecordingMaster refusing = RecordingMaster.answering(refusal);
 		Round round = round(quorum(List.of(granting(), granting(), refusing)), REQUEST);
-		assertThat(round.begin()).isCompletedWithValue(Verdict.WON);
-		assertThat(round.refusals()).containsExactly(2);
-		round.prepareRepair(2);
+		assertThat(this.loop.submit(round::begin)).isCompletedWithValue(Verdict.WON);
+		assertThat(round.refusals()).map(Master::index).containsExactly(2);
+		repair(round, 2);
 		assertThat(round.refusals()).isEmpty();
-		round.repair(2, REQUEST.lease());
 		refusing.repaired.complete(refusal);
-		assertThat(round.refusals()).containsExactly(2);
+		assertThat(round.refusals()).map(Master::index).containsExactly(2);
 	}
 
 	@Test
 	void issuesTheTokensThatTheMastersHaveReserved() {
 		List<RecordingMaster> masters = List.of(granting(4), granting(4), new RecordingMaster());
 		Round round = round(quorum(masters), REQUEST.withTokens(3));
-		assertThat(round.begin()).isCompletedWithValue(Verdict.WON);
+		assertThat(this.loop.submit(round::begin)).isCompletedWithValue(Verdict.WON);
 		assertThat(issuedTokens(round)).containsExactly(2L, 3L, 4L);
 	}
 
@@ -236,7 +244,7 @@ class RoundTests {
 	void writesBackTheLargestTokenIfTokensDiffer() {
 		List<RecordingMaster> masters = List.of(granting(4), granting(6), new RecordingMaster());
 		Round round = round(quorum(masters), REQUEST.withTokens(3));
-		CompletableFuture<Verdict> verdict = round.begin();
+		CompletableFuture<Verdict> verdict = this.loop.submit(round::begin);
 		assertThat(verdict).isNotDone();
 		masters.forEach((master) -> assertThat(master.calls).contains("confirm 6"));
 		masters.forEach((master) -> master.confirmed.complete(true));
@@ -251,11 +259,11 @@ class RoundTests {
 		masters.get(1).millisAhead = -31_000;
 		Quorum quorum = quorum(masters);
 		Round first = new Round(quorum, REQUEST, now(), 0, SETTINGS.retryMinDelay());
-		assertThat(first.begin()).isCompletedWithValue(Verdict.CLOCKS_DIFFER);
+		assertThat(this.loop.submit(first::begin)).isCompletedWithValue(Verdict.CLOCKS_DIFFER);
 		masters.forEach((master) -> assertThat(master.calls).anyMatch((call) -> call.startsWith("release")));
 		assertThat(first.replies().failure(Verdict.CLOCKS_DIFFER, REQUEST.keys(), REQUEST.lease(), "at once"))
 			.hasMessageMatching("The clocks of the masters differ by (30999|3[12]\\d{3}|6[12]\\d{3}) ms, .*");
-		assertThat(new MasterHealthCheck(quorum).begin().join()).map(MasterStatus::condition)
+		assertThat(this.loop.submit(new Inspection(quorum)::statuses).join()).map(MasterStatus::condition)
 			.containsOnly(Condition.FAILING);
 	}
 
@@ -264,24 +272,25 @@ class RoundTests {
 		List<RecordingMaster> masters = List.of(granting(), granting(), granting());
 		masters.get(1).millisAhead = -TimeUnit.DAYS.toMillis(365);
 		Quorum quorum = quorum(masters);
-		round(quorum, REQUEST).begin();
+		this.loop.submit(round(quorum, REQUEST)::begin);
 		assertThat(quorum.agreedTime()).isCloseTo(Clocks.system().wallMicros(), within(1_000_000L));
 	}
 
 	@Test
 	void returnsTheLargestTokenOfGrantsAndRefusals() {
 		Round round = round(quorum(List.of(granting(3), granting(7), this.master)), REQUEST);
-		round.begin();
-		assertThat(round.replies().largestToken()).isEqualTo(7);
+		this.loop.submit(round::begin);
+		assertThat(round.replies().max(AcquireReply::token)).isEqualTo(7);
 		this.master.acquired.complete(new Busy(Duration.ofSeconds(1), 8, "another", QueueState.NONE, null));
-		assertThat(round.replies().largestToken()).isEqualTo(8);
+		assertThat(round.replies().max(AcquireReply::token)).isEqualTo(8);
 	}
 
 	@Test
 	void endsASplitVoteWithoutAMasterThatIsSlow() {
 		RecordingMaster refusing = RecordingMaster
 			.answering(new Busy(Duration.ofSeconds(1), 1, "another", QueueState.NONE, null));
-		CompletableFuture<Verdict> verdict = round(quorum(List.of(granting(), refusing, this.master)), REQUEST).begin();
+		CompletableFuture<Verdict> verdict = this.loop
+			.submit(round(quorum(List.of(granting(), refusing, this.master)), REQUEST)::begin);
 		assertThat(verdict).isNotDone();
 		runScheduled();
 		assertThat(verdict).isCompletedWithValue(Verdict.SPLIT);
@@ -291,11 +300,16 @@ class RoundTests {
 	void waitsForASlowMasterIfItsVoteIsNeeded() {
 		RecordingMaster failing = new RecordingMaster();
 		failing.acquired.completeExceptionally(new IllegalStateException("away"));
-		CompletableFuture<Verdict> verdict = round(quorum(List.of(granting(), failing, this.master)), REQUEST).begin();
+		CompletableFuture<Verdict> verdict = this.loop
+			.submit(round(quorum(List.of(granting(), failing, this.master)), REQUEST)::begin);
 		runScheduled();
 		assertThat(verdict).isNotDone();
 		this.master.acquired.complete(new Granted(1));
 		assertThat(verdict).isCompletedWithValue(Verdict.WON);
+	}
+
+	private void repair(Round round, int index) {
+		this.loop.execute(() -> round.repair(this.masters.get(index), REQUEST.lease()));
 	}
 
 	private static Round round(Quorum quorum, LockRequest request) {
@@ -316,8 +330,9 @@ class RoundTests {
 
 	private Quorum quorum(List<RecordingMaster> masters) {
 		List<LockNode> nodes = masters.stream().map(RecordingMaster::node).toList();
-		return new Quorum(Master.ofAll(nodes, ENDLESS, Clocks.system(), this::never, QuorumObserver.NONE), SETTINGS,
-				Clocks.system(), this::never);
+		Quorum quorum = Quorum.of(nodes, SETTINGS, Clocks.system(), this.loop, QuorumObserver.NONE);
+		this.masters = quorum.masters();
+		return quorum;
 	}
 
 	private static RecordingMaster granting() {
@@ -330,7 +345,7 @@ class RoundTests {
 
 	private long releasesOfNextMaintenance(Master master) {
 		this.master.calls.clear();
-		master.maintain();
+		this.loop.execute(master::maintain);
 		return this.master.calls.stream().filter((call) -> call.startsWith("release")).count();
 	}
 
@@ -340,9 +355,9 @@ class RoundTests {
 		due.forEach(Runnable::run);
 	}
 
-	private static void acquire(Master master) {
-		master.acquire(REQUEST, 1, (reply, failure) -> {
-		});
+	private void acquire(Master master) {
+		this.loop.execute(() -> master.acquire(REQUEST, 1, (reply) -> {
+		}));
 	}
 
 	private Master suspend() throws InterruptedException {

@@ -18,24 +18,24 @@ package io.github.redlock.quorum.round;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
-import io.github.redlock.quorum.QuorumObserver;
 import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.ErrorReplyException;
-import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.master.QueueState;
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.Timer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for a {@link LockInspection} of three masters.
+ * Tests for an {@link Inspection} of three masters.
  */
-class LockInspectionTests {
+class InspectionTests {
 
 	private static final QuorumSettings SETTINGS = new QuorumSettings(Duration.ofMillis(50), Duration.ofMillis(5),
 			Duration.ofMillis(100), Duration.ofMinutes(1));
@@ -51,22 +51,21 @@ class LockInspectionTests {
 	void reportsTheHolderEvenIfAMasterIsMissing() {
 		RecordingMaster failing = new RecordingMaster();
 		failing.acquired.completeExceptionally(new ErrorReplyException("OOM"));
-		assertThat(inspect(failing, answering(HELD), answering(FREE)).holder()).isCompletedWithValue(HELD);
+		assertThat(inspect(failing, answering(HELD), answering(FREE))).isCompletedWithValue(HELD);
 	}
 
 	@Test
 	void reportsNoHolderIfAMajorityIsFree() {
-		assertThat(inspect(answering(HELD), answering(FREE), answering(FREE)).holder()).isCompletedWithValue(null);
+		assertThat(inspect(answering(HELD), answering(FREE), answering(FREE))).isCompletedWithValue(null);
 	}
 
 	private static RecordingMaster answering(AcquireReply reply) {
 		return RecordingMaster.answering(reply);
 	}
 
-	private static LockInspection inspect(RecordingMaster... masters) {
-		List<Master> all = Master.ofAll(List.of(masters).stream().map(RecordingMaster::node).toList(),
-				SETTINGS.nodeTimeout(), Clocks.system(), NEVER, QuorumObserver.NONE);
-		return new LockInspection(new Quorum(all, SETTINGS, Clocks.system(), NEVER), List.of("a"));
+	private static CompletableFuture<@Nullable Busy> inspect(RecordingMaster... masters) {
+		Quorum quorum = RecordingMaster.quorum(List.of(masters), SETTINGS, Clocks.system(), NEVER);
+		return quorum.loop().submit(() -> new Inspection(quorum).holder(List.of("a")));
 	}
 
 }

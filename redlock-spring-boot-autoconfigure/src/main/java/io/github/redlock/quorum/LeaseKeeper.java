@@ -1,0 +1,263 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.quorum;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+import io.github.redlock.quorum.master.AcquireReply.Granted;
+import io.github.redlock.quorum.master.AcquireReply.Recovering;
+import io.github.redlock.quorum.master.LockRequest;
+import io.github.redlock.quorum.master.Master;
+import io.github.redlock.quorum.round.Grant;
+import io.github.redlock.quorum.round.Quorum;
+import io.github.redlock.quorum.round.QuorumCall;
+import io.github.redlock.quorum.round.Round;
+import io.github.redlock.quorum.time.Durations;
+import io.github.redlock.quorum.time.Futures;
+import io.github.redlock.quorum.time.Moment;
+import io.github.redlock.quorum.time.Timer;
+import io.github.redlock.quorum.time.Validity;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the lock of a {@link HeldLease} on the masters, and finally releases it.
+ * <p>
+ * As the watchdog of Redisson does, it asks all masters to extend the lock every third of
+ * the lease. The validity is extended once a majority confirms. A renewal never shortens
+ * the lock on a master, so neither the order of the requests nor changes of the wall
+ * clock matter. Masters that lack the lock receive it again.
+ * <p>
+ * If the lease is closed before {@link LockOptions#atLeast()} has elapsed, the lock is
+ * renewed for the rest of that time.
+ */
+final class LeaseKeeper {
+
+	private static final int RENEWALS_PER_LEASE = 3;
+
+	/** The minimum number of retries of a failed renewal before the next is due. */
+	private static final int MIN_RETRIES = 4;
+
+	private final Quorum quorum;
+
+	private final Grant grant;
+
+	private final Round round;
+
+	private final HeldLease lease;
+
+	private final Acquisition caller;
+
+	private Timer.Cancellable nextRenewal = Timer.Cancellable.NONE;
+
+	/** The number of renewals in a row that have failed. */
+	private int failures;
+
+	/** Whether the lease is closed, and only {@code atLeast} keeps its lock. */
+	private boolean retained;
+
+	private boolean stopped;
+
+	private @Nullable CompletableFuture<Void> released;
+
+	LeaseKeeper(Quorum quorum, Grant grant, HeldLease lease, Acquisition caller) {
+		this.quorum = quorum;
+		this.grant = grant;
+		this.round = grant.round();
+		this.lease = lease;
+		this.caller = caller;
+	}
+
+	void begin() {
+		// otherwise, a lease on a bare majority would depend on each of its masters
+		this.round.allReplies().thenRun(() -> this.round.refusals().forEach(this::repair));
+		if (this.lease.options().renew()) {
+			beginRenewals();
+		}
+	}
+
+	private void beginRenewals() {
+		if (this.nextRenewal == Timer.Cancellable.NONE) {
+			scheduleRenewal(interval().minus(this.grant.validity().since().until(this.quorum.clocks().now())));
+		}
+	}
+
+	private void scheduleRenewal(Duration delay) {
+		if (!this.stopped) {
+			this.nextRenewal = this.quorum.loop().schedule(this::renewPeriodically, delay);
+		}
+	}
+
+	// backs off: during an outage, all leases of this process retry
+	private void renewPeriodically() {
+		Futures.done().thenCompose((begun) -> renew()).whenComplete((renewed, failure) -> {
+			this.failures = (failure == null && renewed) ? 0 : this.failures + 1;
+			scheduleRenewal((this.failures == 0) ? interval() : Durations
+				.min(this.quorum.settings().maxBackOff(this.failures), Durations.divide(interval(), MIN_RETRIES)));
+		});
+	}
+
+	// each request for a retained lock covers the rest of atLeast, so that few suffice
+	private Duration interval() {
+		return Durations.divide(this.retained ? this.quorum.settings().maxLease() : this.lease.options().lease(),
+				RENEWALS_PER_LEASE);
+	}
+
+	/**
+	 * Ask all masters to extend the lease now.
+	 * @return a future of whether a majority confirmed; the validity is extended by then
+	 */
+	CompletableFuture<Boolean> renew() {
+		Moment asked = this.quorum.clocks().now();
+		LockRequest request = this.round.request().withLease(leaseToRequest());
+		if (this.stopped || this.lease.validityOf(request.lease(), asked).compareTo(Duration.ZERO) <= 0) {
+			return CompletableFuture.completedFuture(false);
+		}
+		QuorumCall call = new QuorumCall(this.quorum, (master, answer) -> master.extend(request, answer));
+		// late confirmations count, too: the validity starts with the request
+		call.agreed().thenRun(() -> this.lease.extendValidity(asked, request.lease()));
+		call.agreed().thenAcceptBoth(call.allAnswered(), (agreed, all) -> call.refusals().forEach(this::repair));
+		return call.decided().thenApply((decided) -> {
+			this.lease.recordRenewal(call.isAgreed());
+			if (call.isAgreed()) {
+				this.quorum.renewalLogger().succeeded();
+			}
+			else if (call.isRefused()) {
+				stop();
+				this.lease.lose();
+			}
+			return call.isAgreed();
+		});
+	}
+
+	/**
+	 * Return whether the lease has reached {@code maxHold}, less the margin for clock
+	 * drift. Any thread may ask.
+	 */
+	boolean hasReachedMaxHold() {
+		Duration maxHold = this.lease.options().maxHold();
+		Duration maxLease = this.quorum.settings().maxLease();
+		Duration margin = maxLease.minus(this.quorum.validityOf(maxLease));
+		return maxHold != null && maxHold.minus(this.lease.age()).compareTo(margin) <= 0;
+	}
+
+	private Duration leaseToRequest() {
+		return this.lease.options().leaseAfter(this.lease.heldByMonotonicClock());
+	}
+
+	/**
+	 * Log a warning if less than half of the lease is left, although it is renewed.
+	 */
+	void warnIfLate(Duration left) {
+		LockOptions options = this.lease.options();
+		if (options.renew() && !this.stopped && options.maxHold() == null
+				&& left.multipliedBy(2).compareTo(options.lease()) < 0) {
+			this.quorum.renewalLogger()
+				.failed("renewal", "The lock on " + this.lease.keys() + " was not renewed in time: it expires in "
+						+ left.toMillis() + " ms");
+		}
+	}
+
+	private void repair(Master master) {
+		repair(master, this.quorum.settings().retryMinDelay());
+	}
+
+	private void repair(Master master, Duration pause) {
+		Duration requested = leaseToRequest();
+		if (this.stopped || requested.compareTo(Duration.ZERO) <= 0) {
+			return;
+		}
+		this.round.repair(master, requested).thenAccept((reply) -> {
+			// at the end of a quarantine, the next master may be restarted; in other
+			// cases, a contender may briefly hold the lock on this master
+			Duration delay = (reply instanceof Recovering quarantine) ? Durations.max(quarantine.remaining(), pause)
+					: pause;
+			// otherwise, a later renewal finds out what is missing
+			boolean refused = reply.showsState() && !(reply instanceof Granted);
+			if (refused && delay.compareTo(interval().multipliedBy(2)) < 0) {
+				this.quorum.loop().schedule(() -> repair(master, pause.multipliedBy(2)), delay);
+			}
+		});
+	}
+
+	private void stop() {
+		this.stopped = true;
+		this.nextRenewal.cancel();
+	}
+
+	/**
+	 * Stop the renewals, and let the next caller ask the masters. They keep the lock,
+	 * since the holder may still be working.
+	 */
+	void lost() {
+		stop();
+		this.caller.leave();
+	}
+
+	/**
+	 * Release the lock, or pass it on to the next caller in this process. Further calls
+	 * return the same future.
+	 * @param validity the validity of the lease, or {@code null} if it was lost
+	 * @param minimum for how long the masters must still keep the lock
+	 * @return a future that completes once a majority has confirmed or can no longer do
+	 * so, and immediately if the masters keep the lock
+	 */
+	CompletableFuture<Void> release(@Nullable Validity validity, Duration minimum) {
+		if (this.released != null) {
+			return this.released;
+		}
+		this.released = Futures.done();
+		try {
+			if (minimum.compareTo(Duration.ZERO) > 0) {
+				retainFor(minimum);
+				return this.released;
+			}
+			stop();
+			if (validity == null) {
+				this.released = CompletableFuture.allOf(this.round.release());
+			}
+			else if (!this.caller.passOn(new Grant(this.round, this.grant.start(), this.grant.token(), validity))) {
+				this.released = this.round.release().thenAccept(this::log);
+			}
+			return this.released;
+		}
+		finally {
+			this.caller.leave();
+		}
+	}
+
+	private void retainFor(Duration minimum) {
+		this.quorum.loop().schedule(() -> {
+			stop();
+			this.round.release();
+		}, minimum);
+		this.retained = true;
+		beginRenewals();
+	}
+
+	private void log(boolean confirmed) {
+		if (confirmed) {
+			this.quorum.releaseLogger().succeeded();
+		}
+		else {
+			this.quorum.releaseLogger()
+				.failed("release", "No majority of the masters confirmed the release of the lock on "
+						+ this.lease.keys() + "; where they still hold it, it expires with its lease at the latest");
+		}
+	}
+
+}

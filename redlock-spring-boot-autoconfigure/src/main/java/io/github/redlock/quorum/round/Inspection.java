@@ -1,0 +1,105 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.quorum.round;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+import io.github.redlock.QuorumUnavailableException;
+import io.github.redlock.quorum.master.AcquireReply;
+import io.github.redlock.quorum.master.AcquireReply.Busy;
+import io.github.redlock.quorum.master.AcquireReply.Granted;
+import io.github.redlock.quorum.master.AcquireReply.NotAsked;
+import io.github.redlock.quorum.master.AcquireReply.Unknown;
+import io.github.redlock.quorum.master.Master;
+import io.github.redlock.quorum.master.MasterStatus;
+import io.github.redlock.quorum.master.MasterStatus.Condition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks all masters about a lock or about themselves, and waits for each of them.
+ *
+ * @param quorum the masters
+ */
+public record Inspection(Quorum quorum) {
+
+	/**
+	 * Find out who holds keys. They are free if a majority reports so. If a majority
+	 * answers, but the keys may be held because masters are missing, they count as held.
+	 * @return a future of the holder, or of {@code null} if the keys are free; it fails
+	 * if too few masters answer
+	 */
+	public CompletableFuture<@Nullable Busy> holder(List<String> keys) {
+		return askAll((master, callback) -> master.inspect(keys, callback)).thenApply((replies) -> {
+			if (replies.granted() + replies.count(Busy.class::isInstance) >= this.quorum.majority()) {
+				return replies.isWon() ? null : replies.likelyHolder();
+			}
+			Map<String, String> answers = replies.answers("free");
+			throw new QuorumUnavailableException(
+					"No quorum to determine whether %s is locked: %d of %d masters must answer (%s)".formatted(keys,
+							this.quorum.majority(), this.quorum.size(), answers),
+					keys, answers);
+		});
+	}
+
+	/**
+	 * Find out whether each master votes, by rehearsing an acquisition.
+	 * @return a future of the statuses, in the order of the masters; it never fails
+	 */
+	public CompletableFuture<List<MasterStatus>> statuses() {
+		long sent = this.quorum.clocks().nanoTime();
+		Duration[] roundTrips = new Duration[this.quorum.size()];
+		return askAll((master, callback) -> master.rehearse((reply) -> {
+			roundTrips[master.index()] = Duration.ofNanos(this.quorum.clocks().nanoTime() - sent);
+			callback.accept(reply);
+		})).thenApply((replies) -> this.quorum.masters()
+			.stream()
+			.map((master) -> status(master, Objects.requireNonNull(replies.of(master)), roundTrips[master.index()]))
+			.toList());
+	}
+
+	private CompletableFuture<Replies> askAll(BiConsumer<Master, Consumer<AcquireReply>> question) {
+		CompletableFuture<Replies> all = new CompletableFuture<>();
+		this.quorum.askAll(question, all::complete);
+		return all;
+	}
+
+	private MasterStatus status(Master master, AcquireReply reply, Duration roundTrip) {
+		Condition condition = condition(master, reply);
+		boolean answered = condition != Condition.UNREACHABLE && condition != Condition.HUNG;
+		String reason = (condition == Condition.UP) ? this.quorum.describeWrongClock(master) : reply.toString();
+		return new MasterStatus(master.name(),
+				(condition == Condition.UP && reason != null) ? Condition.FAILING : condition,
+				answered ? roundTrip : null, reason, answered ? this.quorum.clockAhead(master) : null);
+	}
+
+	private static Condition condition(Master master, AcquireReply reply) {
+		if (reply instanceof Unknown unknown) {
+			return unknown.condition();
+		}
+		if (reply instanceof NotAsked) {
+			return master.isUnreachable() ? Condition.UNREACHABLE : Condition.HUNG;
+		}
+		return (reply instanceof Granted || reply instanceof Busy) ? Condition.UP : Condition.RECOVERING;
+	}
+
+}

@@ -1,0 +1,160 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.quorum.time;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the tasks of the engine one after the other, so that its state needs no locks.
+ * Calls, replies and timeouts all arrive here as tasks. A task never runs inside another
+ * one, and must not block. Thread-safe.
+ */
+public final class EventLoop implements Executor, Timer {
+
+	private static final Logger logger = System.getLogger(EventLoop.class.getName());
+
+	/** After so many tasks, the thread may do other work, such as reading replies. */
+	private static final int MAX_TASKS_IN_A_ROW = 256;
+
+	private static final int MAX_ARRIVALS_IN_LINE = 128;
+
+	private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+
+	private final Queue<Runnable> arrivals = new ConcurrentLinkedQueue<>();
+
+	private final AtomicInteger arrivalCount = new AtomicInteger();
+
+	private final AtomicBoolean running = new AtomicBoolean();
+
+	private final Executor thread;
+
+	private final Timer timer;
+
+	/**
+	 * Create a loop.
+	 * @param thread lends its thread to the loop for one turn at a time; with Redis, it
+	 * is the thread of all connections
+	 * @param timer measures the delays, on any thread
+	 */
+	public EventLoop(Executor thread, Timer timer) {
+		this.thread = thread;
+		this.timer = timer;
+	}
+
+	@Override
+	public void execute(Runnable task) {
+		this.tasks.add(task);
+		start();
+	}
+
+	/**
+	 * Run the task of a new caller. Only some of them join the other tasks at a time, so
+	 * that no burst of callers delays renewals and replies.
+	 */
+	public void executeForNewCaller(Runnable task) {
+		this.arrivals.add(task);
+		if (this.arrivalCount.getAndIncrement() < MAX_ARRIVALS_IN_LINE) {
+			execute(this::runNextArrival);
+		}
+	}
+
+	private void runNextArrival() {
+		if (this.arrivalCount.decrementAndGet() >= MAX_ARRIVALS_IN_LINE) {
+			execute(this::runNextArrival);
+		}
+		this.arrivals.remove().run();
+	}
+
+	/**
+	 * Begin an asynchronous operation on this loop.
+	 * @return a future of its result, which completes on this loop
+	 */
+	public <T extends @Nullable Object> CompletableFuture<T> submit(Supplier<CompletionStage<T>> operation) {
+		return Futures.done().thenComposeAsync((begun) -> operation.get(), this);
+	}
+
+	/**
+	 * Run a task on this loop after a delay. Once another task has cancelled it, it never
+	 * runs, even if it was already due.
+	 */
+	@Override
+	public Cancellable schedule(Runnable task, Duration delay) {
+		AtomicBoolean cancelled = new AtomicBoolean();
+		Runnable unlessCancelled = () -> {
+			if (!cancelled.get()) {
+				task.run();
+			}
+		};
+		// behind the replies that have arrived, which the thread reads between two turns
+		Runnable due = () -> this.thread.execute(() -> this.thread.execute(() -> execute(unlessCancelled)));
+		Cancellable timeout = this.timer.schedule(due, delay);
+		return () -> {
+			cancelled.set(true);
+			timeout.cancel();
+		};
+	}
+
+	/**
+	 * Return the timer for tasks that must be on time even if this loop is late.
+	 */
+	public Timer independentTimer() {
+		return this.timer;
+	}
+
+	private void start() {
+		if (!this.running.get() && this.running.compareAndSet(false, true)) {
+			try {
+				this.thread.execute(this::runTasks);
+			}
+			catch (RuntimeException | Error ex) {
+				// the next task tries again
+				this.running.set(false);
+				throw ex;
+			}
+		}
+	}
+
+	private void runTasks() {
+		try {
+			for (int i = 0; i < MAX_TASKS_IN_A_ROW && !this.tasks.isEmpty(); i++) {
+				this.tasks.remove().run();
+			}
+		}
+		catch (RuntimeException | Error ex) {
+			logger.log(Level.WARNING, "A task of the lock engine failed", ex);
+		}
+		finally {
+			this.running.set(false);
+			if (!this.tasks.isEmpty()) {
+				start();
+			}
+		}
+	}
+
+}

@@ -1,0 +1,166 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.quorum.time;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/**
+ * Tests for {@link EventLoop}.
+ */
+class EventLoopTests {
+
+	private final Queue<Runnable> thread = new ArrayDeque<>();
+
+	private final Queue<Runnable> timeouts = new ArrayDeque<>();
+
+	private final EventLoop loop = new EventLoop(this.thread::add, (task, delay) -> {
+		this.timeouts.add(task);
+		return Timer.Cancellable.NONE;
+	});
+
+	private final List<String> ran = new ArrayList<>();
+
+	private int count;
+
+	@Test
+	void noTaskRunsInsideAnother() {
+		this.loop.execute(() -> {
+			this.loop.execute(() -> this.ran.add("inner"));
+			this.ran.add("outer");
+		});
+		runThread();
+		assertThat(this.ran).containsExactly("outer", "inner");
+	}
+
+	@Test
+	void tasksOfManyThreadsRunOneAtATime() throws Exception {
+		ExecutorService threads = Executors.newCachedThreadPool();
+		try {
+			EventLoop shared = new EventLoop(threads, this.loop);
+			IntStream.range(0, 200_000).parallel().forEach((i) -> {
+				Executor submit = (i % 2 == 0) ? shared : shared::executeForNewCaller;
+				submit.execute(() -> this.count++);
+			});
+			assertThat(CompletableFuture.supplyAsync(() -> this.count, shared::executeForNewCaller)
+				.get(30, TimeUnit.SECONDS)).isEqualTo(200_000);
+		}
+		finally {
+			threads.shutdown();
+		}
+	}
+
+	@Test
+	void aBurstOfCallersDoesNotDelayOtherTasks() {
+		for (int i = 0; i < 100_000; i++) {
+			this.loop.executeForNewCaller(() -> this.ran.add("caller"));
+		}
+		this.thread.remove().run();
+		this.loop.execute(() -> this.ran.add("renewal"));
+		runThread();
+		assertThat(this.ran).hasSize(100_001);
+		assertThat(this.ran.indexOf("renewal")).isLessThan(1000);
+	}
+
+	@Test
+	void aFewCallersKeepTheirOrderAmongOtherTasks() {
+		this.loop.execute(() -> this.ran.add("release"));
+		this.loop.executeForNewCaller(() -> this.ran.add("caller"));
+		this.loop.execute(() -> this.ran.add("cancellation"));
+		runThread();
+		assertThat(this.ran).containsExactly("release", "caller", "cancellation");
+	}
+
+	@Test
+	void endlessTasksLeaveTheThreadTimeForOtherWork() {
+		this.loop.execute(this::repeat);
+		this.thread.remove().run();
+		assertThat(this.count).isBetween(1, 1000);
+		assertThat(this.thread).hasSize(1);
+	}
+
+	@Test
+	void aTimeoutDoesNotOvertakeRepliesThatHaveArrived() {
+		this.loop.schedule(() -> this.ran.add("timeout"), Duration.ZERO);
+		this.loop.execute(() -> {
+			this.timeouts.remove().run();
+			this.thread.add(() -> this.loop.execute(() -> this.ran.add("reply")));
+		});
+		runThread();
+		assertThat(this.ran).containsExactly("reply", "timeout");
+	}
+
+	@Test
+	void aCancelledTaskDoesNotRunEvenIfItWasDue() {
+		Timer.Cancellable timeout = this.loop.schedule(() -> this.ran.add("timeout"), Duration.ZERO);
+		this.timeouts.remove().run();
+		this.loop.execute(timeout::cancel);
+		runThread();
+		assertThat(this.ran).isEmpty();
+	}
+
+	@Test
+	void continuesAfterAnError() {
+		this.loop.execute(() -> {
+			throw new StackOverflowError("expected");
+		});
+		this.loop.execute(() -> this.ran.add("next"));
+		runThread();
+		assertThat(this.ran).containsExactly("next");
+	}
+
+	@Test
+	void continuesAfterItsThreadWasNotAvailable() {
+		EventLoop refused = new EventLoop((task) -> {
+			if (this.count++ == 0) {
+				throw new RejectedExecutionException();
+			}
+			task.run();
+		}, this.loop);
+		assertThatExceptionOfType(RejectedExecutionException.class)
+			.isThrownBy(() -> refused.execute(() -> this.ran.add("first")));
+		refused.execute(() -> this.ran.add("second"));
+		assertThat(this.ran).containsExactly("first", "second");
+	}
+
+	private void repeat() {
+		this.count++;
+		this.loop.execute(this::repeat);
+	}
+
+	private void runThread() {
+		while (!this.thread.isEmpty()) {
+			this.thread.remove().run();
+		}
+	}
+
+}
