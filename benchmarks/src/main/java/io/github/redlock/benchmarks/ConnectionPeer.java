@@ -86,10 +86,10 @@ final class ConnectionPeer extends ScriptPeer {
 	}
 
 	@Override
-	void acquire(long token, String... command) throws Exception {
+	void acquire(String... command) throws Exception {
 		this.acquired.clear();
 		Object[] parameters = parameters(command);
-		this.acquired.addAll(ask((index) -> parameters, "granted " + token));
+		this.acquired.addAll(ask((index) -> parameters, "granted"));
 	}
 
 	@Override

@@ -79,9 +79,9 @@ final class RawSocketPeer extends ScriptPeer {
 	}
 
 	@Override
-	void acquire(long token, String... words) throws IOException {
+	void acquire(String... words) throws IOException {
 		encode(this.command, words);
-		ask((connection) -> this.command, answer(TIME + "\ngranted " + token), majority());
+		ask((connection) -> this.command, answer(TIME + "\ngranted"), majority());
 	}
 
 	@Override

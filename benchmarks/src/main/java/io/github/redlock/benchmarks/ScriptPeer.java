@@ -42,10 +42,9 @@ abstract class ScriptPeer implements AutoCloseable {
 
 	private static final String TOKEN_RETENTION = "86400000";
 
-	private static final List<String> SETTINGS = List.of("benchmark", "run_id", "100", "60602 60602 1 0");
+	private static final List<String> SETTINGS = List.of("benchmark", "run_id 100 60602 60602 1 0");
 
-	private static final List<String> ACQUIRED_KEYS = List.of("redlock:member", "redlock:recovery", "redlock:blank",
-			"redlock:replication");
+	private static final List<String> ACQUIRED_KEYS = List.of("redlock:member", "redlock:replication");
 
 	private final SecureRandom random = new SecureRandom();
 
@@ -99,12 +98,11 @@ abstract class ScriptPeer implements AutoCloseable {
 		String owner = newOwner();
 		String millis = Long.toString(lease.toMillis());
 		long token = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
-		acquire(token, words(ACQUIRED_KEYS, key, "acquire", owner, millis, Long.toString(token), TOKEN_RETENTION,
+		acquire(words(ACQUIRED_KEYS, key, "acquire", owner, millis, Long.toString(token), TOKEN_RETENTION,
 				Long.toString(token), "1"));
 		boolean valid = System.nanoTime() - start < lease.toNanos() / 100 * 99 - 2_000_000;
-		String channel = "redisson_lock__channel:{" + key + "}";
-		release(words(List.of(), key, "release", owner, "0", millis, "0", "0", channel),
-				words(List.of(), key, "release", owner, "1", millis, "0", "0", channel));
+		release(words(List.of(), key, "release", owner, "0", millis, "0", "0"),
+				words(List.of(), key, "release", owner, "1", millis, "0", "0"));
 		return valid;
 	}
 
@@ -112,9 +110,10 @@ abstract class ScriptPeer implements AutoCloseable {
 		List<String> words = new ArrayList<>(
 				List.of("EVALSHA", this.script, Integer.toString(1 + furtherKeys.size()), key));
 		words.addAll(furtherKeys);
-		words.addAll(SETTINGS);
-		words.addAll(List.of(operation, "1", Integer.toString(arguments.length)));
-		words.addAll(List.of(arguments));
+		words.add(operation + "\0" + 1 + "\0" + String.join("\0", arguments) + "\0".repeat(7 - arguments.length));
+		if (!furtherKeys.isEmpty()) {
+			words.addAll(SETTINGS);
+		}
 		return words.toArray(String[]::new);
 	}
 
@@ -134,11 +133,10 @@ abstract class ScriptPeer implements AutoCloseable {
 
 	/**
 	 * Request the lock from all masters, and wait for their replies.
-	 * @param token the only accepted token
 	 * @param command the words of the command
 	 * @throws Exception if a master fails, or answers anything else
 	 */
-	abstract void acquire(long token, String... command) throws Exception;
+	abstract void acquire(String... command) throws Exception;
 
 	/**
 	 * Release the lock on all masters, and wait for their replies.

@@ -17,7 +17,6 @@
 package io.github.redlock.redisson;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.regex.Pattern;
 
 import io.github.redlock.KeyRules;
@@ -39,23 +38,33 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the type of the reply
  * @param name the name of the operation in the script
  * @param request the keys and their owner
- * @param arguments the arguments of the operation
+ * @param arguments the arguments of the operation after the owner
  * @param isVote whether success counts only if the master votes, and for the primary of a
  * group only if a replica has acknowledged it
  * @param decoder converts the reply of the script
  */
-record LockOperation<R>(String name, LockRequest request, List<String> arguments, boolean isVote, Decoder<R> decoder) {
+record LockOperation<R>(String name, LockRequest request, long[] arguments, boolean isVote, Decoder<R> decoder) {
 
 	private static final Pattern OWNER = Pattern.compile("[0-9a-f]{32}");
+
+	private static final int MAX_ARGUMENTS = 5;
 
 	/** The last one is a name, and may contain spaces. */
 	private static final int PARTS_OF_BUSY = 8;
 
-	static LockOperation<TimedReply> acquisition(LockRequest request, List<String> arguments) {
-		return new LockOperation<>("acquire", request, arguments, true,
-				(reply, answer) -> new TimedReply(
-						(answer.acknowledged() || !isPositive(reply)) ? acquireReply(reply) : new Unreplicated(),
-						answer.time(), answer.server()));
+	/**
+	 * Create an operation that acquires a lock, or inspects it if its lease is zero.
+	 * @param request the keys and their owner
+	 * @param proposal the fencing token to store
+	 * @param retention how long the master keeps the token, in ms
+	 * @return the operation
+	 */
+	static LockOperation<TimedReply> acquisition(LockRequest request, long proposal, long retention) {
+		long lease = request.lease().isZero() ? 0 : millis(request.lease());
+		long[] arguments = { lease, proposal, retention, request.ticket(), request.tokens() };
+		return new LockOperation<>("acquire", request, arguments, true, (reply, answer) -> new TimedReply(
+				(answer.acknowledged() || !isPositive(reply)) ? acquireReply(reply, proposal) : new Unreplicated(),
+				answer.time(), answer.server()));
 	}
 
 	/**
@@ -65,7 +74,7 @@ record LockOperation<R>(String name, LockRequest request, List<String> arguments
 	 * @return the operation, which replies {@code null} if the master does not vote at
 	 * the moment, or no replica has acknowledged the renewal
 	 */
-	static LockOperation<Boolean> acknowledgedExtension(LockRequest request, List<String> arguments) {
+	static LockOperation<Boolean> acknowledgedExtension(LockRequest request, long... arguments) {
 		return new LockOperation<>("extend", request, arguments, true, (reply, answer) -> reply.equals("0")
 				? Boolean.FALSE : (answer.acknowledged() && isPositive(reply)) ? Boolean.TRUE : null);
 	}
@@ -77,8 +86,28 @@ record LockOperation<R>(String name, LockRequest request, List<String> arguments
 	 * @param arguments the arguments of the operation
 	 * @return the operation, which replies whether it succeeded
 	 */
-	static LockOperation<Boolean> of(String name, LockRequest request, List<String> arguments) {
+	static LockOperation<Boolean> of(String name, LockRequest request, long... arguments) {
 		return new LockOperation<>(name, request, arguments, false, (reply, answer) -> !reply.equals("0"));
+	}
+
+	static long millis(Duration duration) {
+		return Math.max(1, duration.toMillis());
+	}
+
+	/**
+	 * Append this operation to the first argument of the script.
+	 * @param words the earlier operations
+	 */
+	void appendTo(StringBuilder words) {
+		words.append(this.name).append('\0').append(this.request.keys().size()).append('\0');
+		words.append(this.request.owner()).append('\0');
+		for (int i = 0; i < MAX_ARGUMENTS; i++) {
+			((i < this.arguments.length) ? words.append(this.arguments[i]) : words).append('\0');
+		}
+	}
+
+	boolean isRelease() {
+		return this.name.equals("release");
 	}
 
 	/**
@@ -91,16 +120,18 @@ record LockOperation<R>(String name, LockRequest request, List<String> arguments
 	}
 
 	private static boolean isPositive(String reply) {
-		return reply.equals("1") || reply.startsWith("granted ");
+		return reply.equals("1") || reply.startsWith("granted");
 	}
 
-	private static AcquireReply acquireReply(String reply) {
+	private static AcquireReply acquireReply(String reply, long proposal) {
+		if (reply.equals("granted")) {
+			return new Granted(proposal);
+		}
 		String[] parts = reply.split(" ", PARTS_OF_BUSY);
 		return switch (parts[0]) {
 			case "held" -> new Busy((number(parts, 1) >= 0) ? Duration.ofMillis(number(parts, 1)) : null,
 					number(parts, 2), parts[3], queue(parts, 4), instance(parts[6], parts[7]));
-			case "granted" ->
-				new Granted(number(parts, 1), new QueueState(0, (parts.length > 2) ? number(parts, 2) : 0));
+			case "granted" -> new Granted(number(parts, 1), new QueueState(0, number(parts, 2)));
 			case "recovering" ->
 				new Recovering(Duration.ofMillis(number(parts, 1)), Duration.ofMillis(number(parts, 2)));
 			case "new" -> new NewMaster(number(parts, 1), Duration.ofMillis(number(parts, 2)));

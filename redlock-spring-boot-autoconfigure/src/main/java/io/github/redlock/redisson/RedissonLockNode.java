@@ -68,15 +68,14 @@ final class RedissonLockNode implements LockNode {
 
 	private final List<String> membership;
 
-	private final String tokenRetention;
+	private final long tokenRetention;
 
 	private final String quarantine;
 
-	/** The first arguments of the script, which are the same for all calls. */
-	private final List<String> settings;
+	private final String instanceName;
 
-	/** How long a master does not vote after a loss of its data, and after a restart. */
-	private final String quarantineSettings;
+	/** The words of the last argument of the script that are the same for all calls. */
+	private final String constantSettings;
 
 	/** Whether this master has ever replied. */
 	private volatile boolean known;
@@ -105,13 +104,14 @@ final class RedissonLockNode implements LockNode {
 		this.keys = LockKeys.of(settings.keyPrefix(), connection.isShard());
 		this.subscriptions = new Subscriptions(connection, this.keys.channel(REHEARSAL, "connection"));
 		this.membership = this.keys.membership();
-		this.tokenRetention = millis(settings.tokenRetention());
+		this.tokenRetention = LockOperation.millis(settings.tokenRetention());
 		this.quarantine = millis(settings.quarantine());
 		boolean trusted = settings.trustRestarts() && !connection.isGroup();
 		this.replicaTimeout = millis(settings.acknowledgement());
 		this.runField = connection.isGroup() ? "master_replid" : "run_id";
-		this.quarantineSettings = this.quarantine + " " + (trusted ? "0" : this.quarantine);
-		this.settings = List.of(settings.instanceName(), this.runField, millis(settings.reservation()));
+		this.instanceName = settings.instanceName();
+		this.constantSettings = String.join(" ", this.runField, millis(settings.reservation()), this.quarantine,
+				trusted ? "0" : this.quarantine);
 	}
 
 	@Override
@@ -147,7 +147,7 @@ final class RedissonLockNode implements LockNode {
 
 	@Override
 	public CompletionStage<TimedReply> acquire(LockRequest request, long proposal) {
-		return execute(acquisition(request, millis(request.lease()), proposal, this.tokenRetention));
+		return execute(LockOperation.acquisition(request, proposal, this.tokenRetention));
 	}
 
 	@Override
@@ -155,9 +155,9 @@ final class RedissonLockNode implements LockNode {
 		LockRequest request = new LockRequest(List.of(REHEARSAL), REHEARSAL_OWNER, REHEARSAL_LEASE);
 		// it is refused, so that the commands for the queue are used as well
 		LockRequest second = new LockRequest(List.of(REHEARSAL), REHEARSAL_OWNER + " 2", REHEARSAL_LEASE).withTicket(1);
-		String lease = millis(REHEARSAL_LEASE);
-		CompletionStage<TimedReply> reply = execute(acquisition(request, lease, 0, lease));
-		CompletionStage<TimedReply> refused = execute(acquisition(second, lease, 0, lease));
+		long retention = REHEARSAL_LEASE.toMillis();
+		CompletionStage<TimedReply> reply = execute(LockOperation.acquisition(request, 0, retention));
+		CompletionStage<TimedReply> refused = execute(LockOperation.acquisition(second, 0, retention));
 		return release(second, 0, false).thenCombine(release(request, 0, false), (first, released) -> released)
 			.thenCombine(refused, (released, answer) -> released)
 			.thenCombine(reply, (released, answer) -> answer);
@@ -165,12 +165,8 @@ final class RedissonLockNode implements LockNode {
 
 	@Override
 	public CompletionStage<TimedReply> inspect(List<String> names) {
-		return execute(acquisition(new LockRequest(names, NO_OWNER, Duration.ZERO), "0", 0, this.tokenRetention));
-	}
-
-	private LockOperation<TimedReply> acquisition(LockRequest request, String lease, long proposal, String retention) {
-		return LockOperation.acquisition(request, List.of(request.owner(), lease, Long.toString(proposal), retention,
-				Long.toString(request.ticket()), Integer.toString(request.tokens())));
+		return execute(
+				LockOperation.acquisition(new LockRequest(names, NO_OWNER, Duration.ZERO), 0, this.tokenRetention));
 	}
 
 	private static Throwable withoutCommand(Throwable failure) {
@@ -187,13 +183,12 @@ final class RedissonLockNode implements LockNode {
 
 	@Override
 	public CompletionStage<Boolean> confirm(LockRequest request, long token) {
-		return execute(LockOperation.of("confirm", request,
-				List.of(request.owner(), Long.toString(token), this.tokenRetention)));
+		return execute(LockOperation.of("confirm", request, token, this.tokenRetention));
 	}
 
 	@Override
 	public CompletionStage<Boolean> extend(LockRequest request) {
-		List<String> arguments = List.of(request.owner(), millis(request.lease()), this.tokenRetention);
+		long[] arguments = { LockOperation.millis(request.lease()), this.tokenRetention };
 		// a single server that has forgotten the lock refuses anyway
 		return execute(this.connection.isGroup() ? LockOperation.acknowledgedExtension(request, arguments)
 				: LockOperation.of("extend", request, arguments));
@@ -222,14 +217,8 @@ final class RedissonLockNode implements LockNode {
 
 	@Override
 	public CompletionStage<Boolean> release(LockRequest request, int unanswered, boolean stayQueued) {
-		List<String> arguments = new ArrayList<>();
-		arguments.add(request.owner());
-		arguments.add(Integer.toString(unanswered));
-		arguments.add(millis(request.lease()));
-		arguments.add(Long.toString(request.ticket()));
-		arguments.add(stayQueued ? "1" : "0");
-		request.keys().forEach((name) -> arguments.add(this.keys.channel(name)));
-		return execute(LockOperation.of("release", request, arguments));
+		return execute(LockOperation.of("release", request, unanswered, LockOperation.millis(request.lease()),
+				request.ticket(), stayQueued ? 1 : 0));
 	}
 
 	@Override
@@ -289,30 +278,33 @@ final class RedissonLockNode implements LockNode {
 	}
 
 	private void send(ScriptCall call) {
-		boolean requiresVote = call.requiresVote();
+		send(call, call.requiresVote() ? this.agreedTime.getAsLong() : 0);
+	}
+
+	private void send(ScriptCall call, long time) {
 		List<String> scriptKeys = call.locks(this.keys);
-		List<String> arguments = new ArrayList<>(this.settings);
-		if (requiresVote) {
-			scriptKeys.addAll(this.membership);
-			arguments.add(this.quarantineSettings + (this.known ? " 1 " : " 0 ") + this.agreedTime.getAsLong());
+		if (call.requiresVote()) {
+			scriptKeys.add(this.membership.get(0));
+			scriptKeys.add(this.membership.get(this.membership.size() - 1));
 		}
-		else {
-			arguments.add("");
-		}
-		call.appendTo(arguments);
+		List<String> arguments = call.onlyReleases() ? List.of(call.encode()) : List.of(call.encode(),
+				this.instanceName, this.constantSettings + (this.known ? " 1 " : " 0 ") + time);
 		AtomicBoolean executed = new AtomicBoolean();
 		exchange((sender) -> LockScript.LOCKS.<List<String>>evaluate(sender, scriptKeys, arguments)
-			.thenCompose((replies) -> {
+			.thenCompose((lines) -> {
 				executed.set(true);
-				String server = this.connection.isGroup() ? this.connection.server() : "";
-				return awaitReplica(sender, call, replies)
-					.thenApply((acknowledged) -> ScriptCall.Answer.of(replies, acknowledged, server));
+				return awaitReplica(sender, call, lines);
 			})).whenComplete((answer, failure) -> {
 				if (failure == null) {
 					answered(call, answer);
 				}
+				// the user may lack the permission for the keys of a single operation
+				else if (!executed.get() && call.size() > 1
+						&& ServerError.isDenial(String.valueOf(Futures.unwrap(failure).getMessage()))) {
+					call.split().forEach((single) -> send(single, time));
+				}
 				else {
-					failed(call, Futures.unwrap(failure), executed.get());
+					call.fail(Futures.unwrap(failure));
 				}
 			});
 	}
@@ -321,30 +313,23 @@ final class RedissonLockNode implements LockNode {
 		if (answer.isByReplica()) {
 			this.connection.reconnectToPrimary();
 		}
-		else if (call.requiresVote()) {
+		else if (call.requiresVote() && this.connection.isGroup()) {
 			this.connection.recordAcknowledgement(answer.isByFollowedPrimary());
 		}
 		this.known = true;
 		call.complete(answer);
 	}
 
-	private void failed(ScriptCall call, Throwable failure, boolean executed) {
-		// the user may lack the permission for the keys of a single operation
-		if (!executed && call.size() > 1 && ServerError.isDenial(String.valueOf(failure.getMessage()))) {
-			call.split().forEach(this::send);
-		}
-		else {
-			call.fail(failure);
-		}
-	}
-
 	// The vote of a group counts once a replica has acknowledged this very write. Earlier
 	// acknowledgements prove nothing: a hung primary may read them when its replicas
 	// already follow another one.
-	private CompletionStage<Boolean> awaitReplica(LockScript.Sender sender, ScriptCall call, List<String> replies) {
-		return (this.connection.isGroup() && call.containsVote(replies))
-				? sender.send(RedisCommands.WAIT, "1", this.replicaTimeout).thenApply((replicas) -> replicas > 0)
-				: CompletableFuture.completedStage(true);
+	private CompletionStage<ScriptCall.Answer> awaitReplica(LockScript.Sender sender, ScriptCall call,
+			List<String> lines) {
+		String server = this.connection.isGroup() ? this.connection.server() : "";
+		return (this.connection.isGroup() && call.containsVote(lines))
+				? sender.send(RedisCommands.WAIT, "1", this.replicaTimeout)
+					.thenApply((replicas) -> ScriptCall.Answer.of(lines, replicas > 0, server))
+				: CompletableFuture.completedFuture(ScriptCall.Answer.of(lines, true, server));
 	}
 
 	private <R> CompletionStage<R> evaluate(LockScript script, List<String> scriptKeys, String... arguments) {
@@ -369,7 +354,7 @@ final class RedissonLockNode implements LockNode {
 	}
 
 	private static String millis(Duration duration) {
-		return Long.toString(Math.max(1, duration.toMillis()));
+		return Long.toString(LockOperation.millis(duration));
 	}
 
 }

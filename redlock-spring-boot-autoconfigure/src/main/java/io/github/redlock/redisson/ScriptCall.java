@@ -30,11 +30,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class ScriptCall {
 
+	private static final int USUAL_LENGTH = 96;
+
 	private final Thread composer = Thread.currentThread();
 
 	private final List<Part<?>> parts = new ArrayList<>();
 
 	private final List<Runnable> subsequentCommands = new ArrayList<>();
+
+	private boolean requiresVote;
+
+	private boolean onlyReleases = true;
 
 	/**
 	 * Add an operation.
@@ -44,8 +50,14 @@ final class ScriptCall {
 	 */
 	<R> CompletionStage<R> add(LockOperation<R> operation) {
 		Part<R> part = new Part<>(operation, new CompletableFuture<>());
-		this.parts.add(part);
+		add(part);
 		return part.reply;
+	}
+
+	private void add(Part<?> part) {
+		this.parts.add(part);
+		this.requiresVote |= part.operation.isVote();
+		this.onlyReleases &= part.operation.isRelease();
 	}
 
 	/**
@@ -84,7 +96,7 @@ final class ScriptCall {
 	List<ScriptCall> split() {
 		return this.parts.stream().map((part) -> {
 			ScriptCall single = new ScriptCall();
-			single.parts.add(part);
+			single.add(part);
 			return single;
 		}).toList();
 	}
@@ -95,7 +107,7 @@ final class ScriptCall {
 	 * @return the keys for the script, in a mutable list
 	 */
 	List<String> locks(LockKeys keys) {
-		List<String> locks = new ArrayList<>();
+		List<String> locks = new ArrayList<>(size() + 2);
 		for (Part<?> part : this.parts) {
 			part.operation.request().keys().forEach((name) -> locks.add(keys.lock(name)));
 		}
@@ -103,16 +115,17 @@ final class ScriptCall {
 	}
 
 	/**
-	 * Append the operations to the arguments of the script.
-	 * @param arguments the arguments that concern all operations
+	 * Return the operations as the first argument of the script.
+	 * @return their words
 	 */
-	void appendTo(List<String> arguments) {
-		for (Part<?> part : this.parts) {
-			arguments.add(part.operation.name());
-			arguments.add(Integer.toString(part.operation.request().keys().size()));
-			arguments.add(Integer.toString(part.operation.arguments().size()));
-			arguments.addAll(part.operation.arguments());
-		}
+	String encode() {
+		StringBuilder words = new StringBuilder(USUAL_LENGTH * size());
+		this.parts.forEach((part) -> part.operation.appendTo(words));
+		return words.toString();
+	}
+
+	boolean onlyReleases() {
+		return this.onlyReleases;
 	}
 
 	/**
@@ -120,7 +133,7 @@ final class ScriptCall {
 	 * @return whether there is a request for a vote
 	 */
 	boolean requiresVote() {
-		return this.parts.stream().anyMatch((part) -> part.operation.isVote());
+		return this.requiresVote;
 	}
 
 	/**

@@ -16,21 +16,22 @@
 -- Points in time are those of this master's clock, in us. Each attempt to acquire a lock has a new owner, which begins with the 8 digits
 -- of its process. Processes choose their tickets: larger than all that they know of.
 --
--- KEYS: the n locks of each operation, then member, recovery, blank and replication if any operation depends on whether this master
--- votes.
--- ARGV[1]: the name of the calling instance.
--- ARGV[2]: the INFO field that identifies a run: 'run_id', or 'master_replid' for the primary of a group.
--- ARGV[3]: the ms for which a free lock is reserved for the first process in the queue, counted from the first request of another one.
--- ARGV[4], separated by spaces: the quarantine in ms, that of a master that was restarted with its data, whether the caller has known
--- this master before (1 or 0), and the time on which the masters agree, or 0 if the caller does not know it. Empty without those keys.
--- Then, for each operation: its name, n, the number of its arguments, and the arguments, of which the first is the owner.
+-- KEYS: the n locks of each operation, then member and replication if any operation depends on whether this master votes.
+-- ARGV[1]: eight words for each operation, each terminated by a zero byte: its name, n, the owner, and five arguments, of which unused
+-- ones are empty. Redis reads one argument much faster than many. Releases need no further argument.
+-- ARGV[2]: the name of the calling instance.
+-- ARGV[3], separated by spaces:
+--   the INFO field that identifies a run: 'run_id', or 'master_replid' for the primary of a group
+--   the ms for which a free lock is reserved for the first process in the queue, counted from the first request of another one
+--   the quarantine in ms, and that of a master that was restarted with its data
+--   whether the caller has known this master before (1 or 0)
+--   the time on which the masters agree, or 0 if the caller does not know it
 -- Returns the time of this master if any operation is an acquisition, or else 0. Then one line for each operation: its reply, or
 -- '!' and the text of its error. Redis sends a text faster than an array.
 --
 -- In a cluster, all keys are on the same shard, since all of them contain the same hash tag.
--- Each call of the script creates its functions anew, and all variables that they share. So there are few. Redis converts numbers to
--- text slowly, both in arguments and in replies. So constants are texts, and a number that is already a text is used as it is.
-local time, info
+-- Redis converts numbers to text slowly. So constants are texts, and a number that is already a text is used as it is.
+local call, time, info = redis.call
 
 -- whether this master votes, once an acquisition has checked it
 local votes = false
@@ -38,8 +39,8 @@ local votes = false
 -- Returns whether this run of the server may vote. The replication id is cheaper to read than the run_id. It changes with each start
 -- and each promotion, and sometimes without them.
 local function is_member(group)
-  local run, confirmed = unpack(redis.call('mget', KEYS[#KEYS - 3], KEYS[#KEYS]))
-  info = info or redis.call('info', 'replication')
+  local run, confirmed = unpack(call('mget', KEYS[#KEYS - 1], KEYS[#KEYS]))
+  info = info or call('info', 'replication')
   if not run or group then
     return run and string.find(info, 'master_replid:' .. run, 1, true)
   end
@@ -48,7 +49,7 @@ local function is_member(group)
   if id and confirmed == run .. ' ' .. id then
     return true
   end
-  local same_run = string.find(redis.call('info', 'server'), 'run_id:' .. run, 1, true)
+  local same_run = string.find(call('info', 'server'), 'run_id:' .. run, 1, true)
   -- other servers than Redis and Valkey may have no id, or always the same
   if same_run and id and string.find(id, '^%x+$') and string.find(id, '[^0]') then
     redis.pcall('set', KEYS[#KEYS], run .. ' ' .. id)
@@ -56,210 +57,288 @@ local function is_member(group)
   return same_run
 end
 
--- Returns whether a replica has acknowledged data of this primary in the last 10 s: its lag has a single digit, or is -1 at the beginning
--- of a second.
-local function is_followed()
-  return string.find(info, 'state=online[^\n]*lag=%-?%d%D')
-end
+-- Returns the functions that a free lock on a voting master does not need. Redis creates all functions anew with each call of the
+-- script, which would slow down each lock.
+local function slow_path()
+  local run_field, full_reservation, quarantine, quarantine_after_restart, known, agreed_time =
+      string.match(ARGV[3] or '', '(%S+) (%d+) (%d+) (%d+) (%d) (%d+)')
+  local group = run_field ~= 'run_id'
 
--- Decides about a run of the server that does not vote yet. Returns the reply to an acquisition, or nil if the run votes from now on.
--- An inspection has a lease of 0 ms.
-local function recover(lease, group)
-  local member, recovery, blank = unpack(KEYS, #KEYS - 3)
-  local now = time[1] * 1000000 + time[2]
-  local voter, quarantined = unpack(redis.call('mget', member, recovery))
-  local server = redis.call('info', 'server')
-  local run = string.match(group and info or server, ARGV[2] .. ':(%w+)')
-  local quarantine, quarantine_after_restart, known, agreed_time = string.match(ARGV[4], '(%d+) (%d+) (%d) (%d+)')
+  -- Returns whether a replica has acknowledged data of this primary in the last 10 s: its lag has a single digit, or is -1 at the beginning
+  -- of a second.
+  local function is_followed()
+    return string.find(info, 'state=online[^\n]*lag=%-?%d%D')
+  end
 
-  -- Reports a master without data. The processes decide whether it is new or has lost its data.
-  local function report_blank()
-    local seen, since = string.match(redis.call('get', blank) or '', '(%w+) (%d+)')
-    if seen ~= run or now < tonumber(since) then
-      since = string.format('%.0f', now)
+  -- Decides about a run of the server that does not vote yet. Returns the reply to an acquisition, or nil if the run votes from now on.
+  -- An inspection has a lease of 0 ms.
+  local function recover(lease, member, recovery, blank)
+    local now = time[1] * 1000000 + time[2]
+    local voter, quarantined = unpack(call('mget', member, recovery))
+    local server = call('info', 'server')
+    local run = string.match(group and info or server, run_field .. ':(%w+)')
+
+    -- Reports a master without data. The processes decide whether it is new or has lost its data.
+    local function report_blank()
+      local seen, since = string.match(call('get', blank) or '', '(%w+) (%d+)')
+      if seen ~= run or now < tonumber(since) then
+        since = string.format('%.0f', now)
+      end
+      -- written each time, so that a master that rejects writes reports its error
+      call('set', blank, run .. ' ' .. since)
+      return string.format('new %s %.0f', since, math.floor((now - since) / 1000))
     end
-    -- written each time, so that a master that rejects writes reports its error
-    redis.call('set', blank, run .. ' ' .. since)
-    return string.format('new %s %.0f', since, math.floor((now - since) / 1000))
-  end
 
-  -- Begins the quarantine of this run. Returns its end by this master's clock. The quarantine of the previous run may last longer.
-  local function begin_quarantine(previous_end)
-    -- the server counts whole seconds of its clock: up to one more than have elapsed
-    local uptime = math.max(0, (string.match(server, 'uptime_in_seconds:(%d+)') or 0) - 1)
-    local wait = voter and quarantine_after_restart or quarantine
-    -- a promoted replica may lack leases, and its uptime does not show when it was promoted
-    if not string.find(info, 'second_repl_offset:-1', 1, true) then
-      uptime, wait = 0, quarantine
+    -- Begins the quarantine of this run. Returns its end by this master's clock. The quarantine of the previous run may last longer.
+    local function begin_quarantine(previous_end)
+      -- the server counts whole seconds of its clock: up to one more than have elapsed
+      local uptime = math.max(0, (string.match(server, 'uptime_in_seconds:(%d+)') or 0) - 1)
+      local wait = voter and quarantine_after_restart or quarantine
+      -- a promoted replica may lack leases, and its uptime does not show when it was promoted
+      if not string.find(info, 'second_repl_offset:-1', 1, true) then
+        uptime, wait = 0, quarantine
+      end
+      -- a caller that has known this master notices its start soon, and the clock may have been corrected since;
+      -- for a group, another primary may have granted leases until now
+      if known == '1' or group then
+        uptime = 0
+      end
+      return math.max(now - uptime * 1000000 + wait * 1000, previous_end or 0)
     end
-    -- a caller that has known this master notices its start soon, and the clock may have been corrected since;
-    -- for a group, another primary may have granted leases until now
-    if known == '1' or group then
-      uptime = 0
+
+    if not voter and not quarantined then
+      return report_blank()
     end
-    return math.max(now - uptime * 1000000 + wait * 1000, previous_end or 0)
+    local recovering, own_end, step, agreed_end = string.match(quarantined or '', '(%w+) (%d+) ?(%-?%d*) ?(%d*)')
+    if recovering ~= run then
+      own_end = begin_quarantine(own_end)
+      step, agreed_end = recovering == 'none' and step or '0', ''
+    end
+
+    -- This master's clock may be set during the quarantine. So the time on which the masters agree must have passed the end as well, and
+    -- neither end is further away than a whole quarantine.
+    own_end = math.min(own_end, now + quarantine * 1000)
+    local left = own_end - now
+    if agreed_time ~= '0' then
+      -- the process that has begun the quarantine may not have known this time
+      agreed_end = math.min(tonumber(agreed_end) or agreed_time + left, agreed_time + quarantine * 1000)
+      left = math.max(left, agreed_end - agreed_time)
+      agreed_end = string.format('%.0f', agreed_end)
+    elseif agreed_end ~= '' then
+      -- at least 1 ms, since the caller does not know whether the quarantine is over
+      left = math.max(left, 1000)
+    end
+    local updated = string.format('%s %.0f %s %s', run, own_end, step, agreed_end)
+    if updated ~= quarantined then
+      -- an inspection of a master with data must succeed even if the server rejects writes
+      redis[lease == '0' and 'pcall' or 'call']('set', recovery, updated)
+    end
+    if left > 0 then
+      return string.format('recovering %.0f %.0f', math.ceil(left / 1000), tonumber(step) or 0)
+    end
+    redis.pcall('set', member, run)
   end
 
-  if not voter and not quarantined then
-    return report_blank()
-  end
-  local recovering, own_end, step, agreed_end = string.match(quarantined or '', '(%w+) (%d+) ?(%-?%d*) ?(%d*)')
-  if recovering ~= run then
-    own_end = begin_quarantine(own_end)
-    step, agreed_end = recovering == 'none' and step or '0', ''
+  -- Returns why this master does not vote, as the reply to an acquisition, or nil if it does.
+  local function abstention(lease, admitted)
+    local member = KEYS[#KEYS - 1]
+    local prefix = string.match(member, '(.*)member')
+    if group and string.find(info, 'role:slave', 1, true) then
+      return '!READONLY The server has become a replica.'
+    end
+    if group and not is_followed() and call('exists', member, prefix .. 'recovery') > 0 then
+      return 'unreplicated'
+    end
+    return not admitted and recover(lease, member, prefix .. 'recovery', prefix .. 'blank') or nil
   end
 
-  -- This master's clock may be set during the quarantine. So the time on which the masters agree must have passed the end as well, and
-  -- neither end is further away than a whole quarantine.
-  own_end = math.min(own_end, now + quarantine * 1000)
-  local left = own_end - now
-  if agreed_time ~= '0' then
-    -- the process that has begun the quarantine may not have known this time
-    agreed_end = math.min(tonumber(agreed_end) or agreed_time + left, agreed_time + quarantine * 1000)
-    left = math.max(left, agreed_end - agreed_time)
-    agreed_end = string.format('%.0f', agreed_end)
-  elseif agreed_end ~= '' then
-    -- at least 1 ms, since the caller does not know whether the quarantine is over
-    left = math.max(left, 1000)
-  end
-  local updated = string.format('%s %.0f %s %s', run, own_end, step, agreed_end)
-  if updated ~= quarantined then
-    -- an inspection of a master with data must succeed even if the server rejects writes
-    redis[lease == '0' and 'pcall' or 'call']('set', recovery, updated)
-  end
-  if left > 0 then
-    return string.format('recovering %.0f %.0f', math.ceil(left / 1000), tonumber(step) or 0)
-  end
-  redis.pcall('set', member, run)
-end
-
--- Returns why this master does not vote, as the reply to an acquisition, or nil if it does.
-local function abstention(lease)
-  local group = ARGV[2] ~= 'run_id'
-  local admitted = is_member(group)
-  if group and string.find(info, 'role:slave', 1, true) then
-    return '!READONLY The server has become a replica.'
-  end
-  if group and not is_followed() and redis.call('exists', KEYS[#KEYS - 3], KEYS[#KEYS - 2]) > 0 then
-    return 'unreplicated'
-  end
-  return not admitted and recover(lease, group) or nil
-end
-
--- Enters the process into the queues of the locks if all are free, or else only into that of one held lock. Reserves free locks for
--- the first process in their queue. 'held' is whether others hold any of the locks.
--- Returns the number of processes ahead, the largest ticket, and for how many us the locks are reserved for others.
-local function enter_queues(first, last, process, ticket, held)
-  local now = time[1] * 1000000 + time[2]
-  local ahead, largest_ticket, reserved = 0, 0, 0
-  -- a process waits for one held lock at a time, so that it does not block others from the free ones meanwhile
-  local waits_for_held = false
-  if last > first then
+  -- Enters the process into the queues of the locks if all are free, or else only into that of one held lock. Reserves free locks for
+  -- the first process in their queue. 'held' is whether others hold any of the locks.
+  -- Returns the number of processes ahead, the largest ticket, and for how many us the locks are reserved for others.
+  local function enter_queues(first, last, process, ticket, held)
+    local now = time[1] * 1000000 + time[2]
+    local ahead, largest_ticket, reserved = 0, 0, 0
+    -- a process waits for one held lock at a time, so that it does not block others from the free ones meanwhile
+    local waits_for_held = false
+    if last > first then
+      for i = first, last do
+        waits_for_held = waits_for_held or call('exists', KEYS[i]) == 1 and call('zscore', 'redlock:queue:' .. KEYS[i], process)
+      end
+    end
     for i = first, last do
-      waits_for_held = waits_for_held or redis.call('exists', KEYS[i]) == 1 and redis.call('zscore', 'redlock:queue:' .. KEYS[i], process)
-    end
-  end
-  for i = first, last do
-    local queue, turn, reservation = 'redlock:queue:' .. KEYS[i], 'redlock:turn:' .. KEYS[i], ARGV[3]
-    local free = redis.call('exists', KEYS[i]) == 0
-    local present = redis.call('zscore', queue, process)
-    local enters = not held or (not free and not waits_for_held)
-    if present or enters then
-      waits_for_held = waits_for_held or not free
-      if tonumber(present or 0) < tonumber(ticket) then
-        redis.call('zadd', queue, ticket, process)
-      end
-      -- waiting processes repeat their requests more often than this
-      redis.call('pexpire', queue, '10000')
-      local reserved_for, reserved_until, length = string.match(redis.call('get', turn) or '', '(%S+) (%d+) ?(%d*)')
-      -- the request shows that the process is alive, so a new reservation can follow, unless another lock blocks it
-      if reserved_for == process and not (free and held) then
-        redis.call('del', turn)
-      end
-      local head = redis.call('zrange', queue, '0', '0')[1]
-      -- the reservation has expired without a request, or the clock was set back
-      if free and head ~= process and reserved_for == head
-          and (now >= tonumber(reserved_until) or reserved_until - now > (tonumber(length) or reservation) * 1000) then
-        redis.call('zrem', queue, head)
-        head = redis.call('zrange', queue, '0', '0')[1]
-        -- others may have crashed with it
-        reservation = math.floor((tonumber(length) or reservation) / 2)
-      end
-      if free and head ~= process then
-        if reserved_for ~= head then
-          reserved_until = string.format('%.0f', now + reservation * 1000)
-          redis.call('set', turn, head .. ' ' .. reserved_until .. ' ' .. reservation, 'px', 10000 + reservation)
+      local queue, turn, reservation = 'redlock:queue:' .. KEYS[i], 'redlock:turn:' .. KEYS[i], full_reservation
+      local free = call('exists', KEYS[i]) == 0
+      local present = call('zscore', queue, process)
+      local enters = not held or (not free and not waits_for_held)
+      if present or enters then
+        waits_for_held = waits_for_held or not free
+        if tonumber(present or 0) < tonumber(ticket) then
+          call('zadd', queue, ticket, process)
         end
-        reserved = math.max(reserved, tonumber(reserved_until) - now)
-      end
-      ahead = math.max(ahead, redis.call('zrank', queue, process))
-      largest_ticket = math.max(largest_ticket, tonumber(redis.call('zrange', queue, '-1', '-1', 'withscores')[2]))
-    end
-  end
-  return ahead, largest_ticket, reserved
-end
-
--- Returns how many ms are left of the lease of a lock, and its value. If it would last for longer than it was granted, the clock was set
--- back.
-local function remaining_lease(lock)
-  local value = redis.call('hscan', lock, '0')[2][2]
-  local granted = tonumber(string.match(value or '', '^%d+') or 0)
-  return math.min(granted, redis.call('pttl', lock)), value
-end
-
--- Returns 1 if the owner holds a lock, or else 0. Returns nil if the key is of another type, which belongs to nobody.
-local function is_owner(lock, owner)
-  local held = redis.pcall('hexists', lock, owner)
-  if type(held) ~= 'table' then
-    return held
-  end
-  if not string.find(held.err, 'WRONGTYPE', 1, true) then
-    error(held.err, 0)
-  end
-end
-
--- Decides whether locks of which at least one is held, or has a queue, can be granted.
--- Returns the reply if they cannot, or else nil, the lease, and the largest ticket in the queues.
-local function contend(first, last, owner, lease, largest_token, ticket)
-  local holder, remaining, latest = nil, 0, nil
-  for i = first, last do
-    local owned = is_owner(KEYS[i], owner)
-    if owned == 1 and lease ~= '0' then
-      -- a late request must not shorten the lock
-      lease = math.max(lease, (remaining_lease(KEYS[i])))
-    elseif redis.call('exists', KEYS[i]) == 1 then
-      -- a key of another type counts as held
-      local held = owned == 0 and redis.call('hscan', KEYS[i], '0', 'count', '1')[2] or {}
-      holder = string.gsub(held[1] or 'foreign', '[%s%c]', '_')
-      local ttl = redis.call('pttl', KEYS[i])
-      -- if more than the granted lease is left, the clock was set back; only the owners of this library have a lease
-      local granted = #holder == 32 and not string.find(holder, '%X') and tonumber(string.match(held[2], '^(%d+) '))
-      if granted and ttl > granted then
-        ttl = granted
-        redis.pcall('pexpire', KEYS[i], ttl)
-      end
-      if not latest or ttl < 0 or (remaining >= 0 and ttl > remaining) then
-        remaining = ttl
-        latest = holder .. ' ' .. string.gsub(string.sub(held[2] or '', 1, 200), '%c', '?')
+        -- waiting processes repeat their requests more often than this
+        call('pexpire', queue, '10000')
+        local reserved_for, reserved_until, length = string.match(call('get', turn) or '', '(%S+) (%d+) ?(%d*)')
+        -- the request shows that the process is alive, so a new reservation can follow, unless another lock blocks it
+        if reserved_for == process and not (free and held) then
+          call('del', turn)
+        end
+        local head = call('zrange', queue, '0', '0')[1]
+        -- the reservation has expired without a request, or the clock was set back
+        if free and head ~= process and reserved_for == head
+            and (now >= tonumber(reserved_until) or reserved_until - now > (tonumber(length) or reservation) * 1000) then
+          call('zrem', queue, head)
+          head = call('zrange', queue, '0', '0')[1]
+          -- others may have crashed with it
+          reservation = math.floor((tonumber(length) or reservation) / 2)
+        end
+        if free and head ~= process then
+          if reserved_for ~= head then
+            reserved_until = string.format('%.0f', now + reservation * 1000)
+            call('set', turn, head .. ' ' .. reserved_until .. ' ' .. reservation, 'px', 10000 + reservation)
+          end
+          reserved = math.max(reserved, tonumber(reserved_until) - now)
+        end
+        ahead = math.max(ahead, call('zrank', queue, process))
+        largest_ticket = math.max(largest_ticket, tonumber(call('zrange', queue, '-1', '-1', 'withscores')[2]))
       end
     end
+    return ahead, largest_ticket, reserved
   end
-  local ahead, largest_ticket, reserved = 0, 0, 0
-  if ticket ~= '0' then
-    ahead, largest_ticket, reserved = enter_queues(first, last, string.sub(owner, 1, 8), ticket, holder ~= nil)
+
+  -- Returns how many ms are left of the lease of a lock, and its value. If it would last for longer than it was granted, the clock was set
+  -- back.
+  local function remaining_lease(lock)
+    local value = call('hscan', lock, '0')[2][2]
+    local granted = tonumber(string.match(value or '', '^%d+') or 0)
+    return math.min(granted, call('pttl', lock)), value
   end
-  if lease == '0' then
+
+  -- Returns 1 if the owner holds a lock, or else 0. Returns nil if the key is of another type, which belongs to nobody.
+  local function is_owner(lock, owner)
+    local held = redis.pcall('hexists', lock, owner)
+    if type(held) ~= 'table' then
+      return held
+    end
+    if not string.find(held.err, 'WRONGTYPE', 1, true) then
+      error(held.err, 0)
+    end
+  end
+
+  -- Decides whether locks of which at least one is held, or has a queue, can be granted.
+  -- Returns the reply if they cannot, or else nil, the lease, and the largest ticket in the queues.
+  local function contend(first, last, owner, lease, largest_token, ticket)
+    local holder, remaining, latest = nil, 0, nil
     for i = first, last do
-      ahead = math.max(ahead, redis.call('zcard', 'redlock:queue:' .. KEYS[i]))
+      local owned = is_owner(KEYS[i], owner)
+      if owned == 1 and lease ~= '0' then
+        -- a late request must not shorten the lock
+        lease = math.max(lease, (remaining_lease(KEYS[i])))
+      elseif call('exists', KEYS[i]) == 1 then
+        -- a key of another type counts as held
+        local held = owned == 0 and call('hscan', KEYS[i], '0', 'count', '1')[2] or {}
+        holder = string.gsub(held[1] or 'foreign', '[%s%c]', '_')
+        local ttl = call('pttl', KEYS[i])
+        -- if more than the granted lease is left, the clock was set back; only the owners of this library have a lease
+        local granted = #holder == 32 and not string.find(holder, '%X') and tonumber(string.match(held[2], '^(%d+) '))
+        if granted and ttl > granted then
+          ttl = granted
+          redis.pcall('pexpire', KEYS[i], ttl)
+        end
+        if not latest or ttl < 0 or (remaining >= 0 and ttl > remaining) then
+          remaining = ttl
+          latest = holder .. ' ' .. string.gsub(string.sub(held[2] or '', 1, 200), '%c', '?')
+        end
+      end
+    end
+    local ahead, largest_ticket, reserved = 0, 0, 0
+    if ticket ~= '0' then
+      ahead, largest_ticket, reserved = enter_queues(first, last, string.sub(owner, 1, 8), ticket, holder ~= nil)
+    end
+    if lease == '0' then
+      for i = first, last do
+        ahead = math.max(ahead, call('zcard', 'redlock:queue:' .. KEYS[i]))
+      end
+    end
+    if holder then
+      return string.format('held %.0f %.0f %s %.0f %.0f %s', remaining, largest_token, holder, ahead, largest_ticket, latest)
+    end
+    if reserved > 0 then
+      return string.format('reserved %.0f %.0f %.0f %.0f', math.ceil(reserved / 1000), largest_token, ahead, largest_ticket)
+    end
+    return nil, lease, largest_ticket
+  end
+
+  -- After a round that was lost to other callers, the process is still waiting, so it enters the queue of a lock that it has released.
+  -- Otherwise, it leaves the queue, unless it has a newer ticket by now. If the lock is free, the first two processes in the queue are
+  -- notified of their position, or only the first one if this process is still waiting.
+  local function update_queue(lock, channel, process, ticket, waiting, released)
+    local queue, turn = 'redlock:queue:' .. lock, 'redlock:turn:' .. lock
+    local present = tonumber(call('zscore', queue, process))
+    if waiting and released and ticket ~= '0' then
+      call('zadd', queue, math.max(ticket, present or 0), process)
+      call('pexpire', queue, '10000')
+      if string.match(call('get', turn) or '', '%S+') == process then
+        call('del', turn)
+      end
+    elseif not waiting and present and present <= tonumber(ticket) then
+      call('zrem', queue, process)
+    end
+    if call('exists', lock) == 0 then
+      for position, waiter in ipairs(call('zrange', queue, '0', waiting and '0' or '1')) do
+        if not waiting or waiter ~= process then
+          call('publish', channel .. ':' .. waiter, position - 1)
+        end
+      end
     end
   end
-  if holder then
-    return string.format('held %.0f %.0f %s %.0f %.0f %s', remaining, largest_token, holder, ahead, largest_ticket, latest)
+
+  -- Executes any other operation, which requires that the owner still holds all locks. Returns 1 if it does, 0 if nothing was changed, or
+  -- '-' if a renewal does not count.
+  local function update(name, first, last, owner, ...)
+    -- The primary of a group may have forgotten a lock of another owner while it does not vote. So its reply is neither a vote nor a loss.
+    if name == 'extend' and group and not (is_member(group) and is_followed()) then
+      return '-'
+    end
+
+    for i = first, last do
+      if is_owner(KEYS[i], owner) ~= 1 then
+        return 0
+      end
+    end
+
+    -- Extends the locks to at least the lease, and keeps their fencing tokens.
+    if name == 'extend' then
+      local lease, retention = ...
+      for i = first, last do
+        -- a late request must not shorten the lock
+        local remaining, stored = remaining_lease(KEYS[i])
+        if remaining < tonumber(lease) then
+          local value = lease .. ' ' .. ARGV[2]
+          -- a master whose memory is full rejects this command, but not the next one
+          if stored ~= value then
+            call('hset', KEYS[i], owner, value)
+          end
+          call('pexpire', KEYS[i], lease)
+        end
+        call('pexpire', 'redlock:token:' .. KEYS[i], retention)
+      end
+      return 1
+    end
+
+    -- 'confirm' stores a fencing token, unless a larger one is stored.
+    local token, retention = ...
+    for i = first, last do
+      if tonumber(call('get', 'redlock:token:' .. KEYS[i]) or 0) > tonumber(token) then
+        return 0
+      end
+    end
+    for i = first, last do
+      call('set', 'redlock:token:' .. KEYS[i], token, 'px', retention)
+    end
+    return 1
   end
-  if reserved > 0 then
-    return string.format('reserved %.0f %.0f %.0f %.0f', math.ceil(reserved / 1000), largest_token, ahead, largest_ticket)
-  end
-  return nil, lease, largest_ticket
+
+  return {abstention = abstention, is_owner = is_owner, contend = contend, update_queue = update_queue, update = update}
 end
 
 -- Acquires all locks or none. A lease of 0 ms only inspects them.
@@ -269,7 +348,7 @@ end
 -- lost restores it without a ticket, and with its own token: it requests 0 tokens.
 -- Arguments: the lease in ms, the proposed token, its retention in ms, the ticket, and the number of tokens.
 -- Returns one of these, where 'ahead' is the number of processes ahead in the queue, and 'ticket' the largest one in it:
---   granted token ticket                                    without the ticket if nobody is waiting, or for an inspection
+--   granted token ticket                                    only the first word if the token is the proposed one and nobody is waiting
 --   held ms token holder ahead ticket latest lease name     by others: the ms until the last lock expires or -1, the largest token, an
 --                                                           owner, and the owner of the lock that expires last, and its value
 --   reserved ms token ahead ticket                          free, but kept for another process for so long
@@ -279,31 +358,39 @@ end
 --   new since ms                                            without data since then, and for so long
 --   unreplicated                                            a primary that no replica has acknowledged for 10 s
 local function acquire(first, last, owner, lease, proposal, retention, ticket, tokens)
-  time = time or redis.call('time')
-  local refusal = not votes and abstention(lease)
-  if refusal then
-    return refusal
+  time = time or call('time')
+  if not votes then
+    local group = not string.find(ARGV[3], 'run_id', 1, true)
+    local admitted = is_member(group)
+    local abstention = (group or not admitted) and slow_path().abstention(lease, admitted)
+    if abstention then
+      return abstention
+    end
+    votes = true
   end
-  votes = true
 
   local tombstone = 'redlock:void:' .. KEYS[first] .. ':' .. owner
   local largest_token, largest_ticket = 0, 0
   local occupied = 0
   for i = first, last do
-    largest_token = math.max(largest_token, redis.call('get', 'redlock:token:' .. KEYS[i]) or 0)
-    occupied = occupied + redis.call('exists', KEYS[i], 'redlock:queue:' .. KEYS[i], tombstone)
+    local stored = call('get', 'redlock:token:' .. KEYS[i])
+    if stored then
+      largest_token = math.max(largest_token, stored)
+    end
+    occupied = occupied + call('exists', KEYS[i], 'redlock:queue:' .. KEYS[i], tombstone)
   end
   if occupied > 0 then
-    if redis.call('exists', tombstone) == 1 then
+    if call('exists', tombstone) == 1 then
       return 'released'
     end
-    refusal, lease, largest_ticket = contend(first, last, owner, lease, largest_token, ticket)
+    local refusal
+    refusal, lease, largest_ticket = slow_path().contend(first, last, owner, lease, largest_token, ticket)
     if refusal then
       return refusal
     end
   end
   if lease == '0' then
-    return string.format('granted %.0f', largest_token)
+    return string.format('granted %.0f 0', largest_token)
   end
   local token = proposal
   if largest_token + tokens > tonumber(proposal) then
@@ -311,125 +398,61 @@ local function acquire(first, last, owner, lease, proposal, retention, ticket, t
   end
   for i = first, last do
     if occupied > 0 then
-      redis.call('zrem', 'redlock:queue:' .. KEYS[i], string.sub(owner, 1, 8))
+      call('zrem', 'redlock:queue:' .. KEYS[i], string.sub(owner, 1, 8))
     end
-    redis.call('hset', KEYS[i], owner, lease .. ' ' .. ARGV[1])
-    redis.call('pexpire', KEYS[i], lease)
-    redis.call('set', 'redlock:token:' .. KEYS[i], token, 'px', retention)
+    call('hset', KEYS[i], owner, lease .. ' ' .. ARGV[2])
+    call('pexpire', KEYS[i], lease)
+    call('set', 'redlock:token:' .. KEYS[i], token, 'px', retention)
   end
-  return largest_ticket > 0 and string.format('granted %s %.0f', token, largest_ticket) or 'granted ' .. token
+  return token == proposal and largest_ticket == 0 and 'granted' or string.format('granted %s %.0f', token, largest_ticket)
 end
 
--- Releases the locks that the owner holds. A tombstone refuses requests of the owner that may still arrive. After a round that was lost
--- to other callers, the process is still waiting, so it enters the queues of the released locks. Otherwise, it leaves the queues, unless
--- it has a newer ticket by now. If a lock is free then, the first two processes in its queue are notified of their position, or only the
--- first one if this process is still waiting.
+-- Releases the locks that the owner holds. A tombstone refuses requests of the owner that may still arrive.
 -- Arguments: the number of unanswered requests, the lease in ms, the ticket or 0 to change no queue, whether the process stays in the
--- queues (1 or 0), then the channel of each lock.
+-- queues (1 or 0).
 -- Returns 1 if the owner held any of the locks, or else 0.
-local function release(first, last, owner, unanswered, lease, ticket, stay_queued, ...)
-  local process = string.sub(owner, 1, 8)
+local function release(first, last, owner, unanswered, lease, ticket, stay_queued)
   local released = false
   for i = first, last do
-    local channel, queue = select(1 + i - first, ...), 'redlock:queue:' .. KEYS[i]
+    -- the channel of Redisson's own lock
+    local channel = string.find(KEYS[i], '{', 1, true) and 'redisson_lock__channel:' .. KEYS[i]
+        or 'redisson_lock__channel:{' .. KEYS[i] .. '}'
     local removed = redis.pcall('hdel', KEYS[i], owner)
     -- nobody owns a key of another type, but other errors must be reported
-    if type(removed) == 'table' and is_owner(KEYS[i], owner) == 1 then
-      removed = redis.call('hdel', KEYS[i], owner)
+    if removed ~= 1 and removed ~= 0 and slow_path().is_owner(KEYS[i], owner) == 1 then
+      removed = call('hdel', KEYS[i], owner)
     end
     if removed == 1 then
-      redis.call('publish', channel, '0')
+      call('publish', channel, '0')
       released = true
-      if stay_queued == '1' and ticket ~= '0' then
-        redis.call('zadd', queue, math.max(ticket, redis.call('zscore', queue, process) or 0), process)
-        redis.call('pexpire', queue, '10000')
-        local turn = 'redlock:turn:' .. KEYS[i]
-        if string.match(redis.call('get', turn) or '', '%S+') == process then
-          redis.call('del', turn)
-        end
-      end
     end
-    local last_position = stay_queued == '1' and '0' or '1'
-    local waiters = redis.call('zrange', queue, '0', last_position)
-    if waiters[1] and stay_queued == '0' and tonumber(redis.call('zscore', queue, process) or ticket + 1) <= tonumber(ticket) then
-      redis.call('zrem', queue, process)
-      waiters = redis.call('zrange', queue, '0', last_position)
-    end
-    if waiters[1] and redis.call('exists', KEYS[i]) == 0 then
-      for position, waiter in ipairs(waiters) do
-        if stay_queued == '0' or waiter ~= process then
-          redis.call('publish', channel .. ':' .. waiter, position - 1)
-        end
-      end
+    if stay_queued == '1' or call('exists', 'redlock:queue:' .. KEYS[i]) == 1 then
+      slow_path().update_queue(KEYS[i], channel, string.sub(owner, 1, 8), ticket, stay_queued == '1', removed == 1)
     end
   end
   -- a single unanswered request has arrived if the owner held a lock
   if unanswered ~= '0' and not (released and unanswered == '1') then
-    redis.call('set', 'redlock:void:' .. KEYS[first] .. ':' .. owner, '1', 'px', lease)
+    call('set', 'redlock:void:' .. KEYS[first] .. ':' .. owner, '1', 'px', lease)
   end
   return released and '1' or '0'
 end
 
--- Executes any other operation, which requires that the owner still holds all locks. Returns 1 if it does, 0 if nothing was changed, or
--- '-' if a renewal does not count.
-local function update(name, first, last, owner, ...)
-  local group = ARGV[2] ~= 'run_id'
-
-  -- The primary of a group may have forgotten a lock of another owner while it does not vote. So its reply is neither a vote nor a loss.
-  if name == 'extend' and group and not (is_member(group) and is_followed()) then
-    return '-'
-  end
-
-  for i = first, last do
-    if is_owner(KEYS[i], owner) ~= 1 then
-      return 0
-    end
-  end
-
-  -- Extends the locks to at least the lease, and keeps their fencing tokens.
-  if name == 'extend' then
-    local lease, retention = ...
-    for i = first, last do
-      -- a late request must not shorten the lock
-      local remaining, stored = remaining_lease(KEYS[i])
-      if remaining < tonumber(lease) then
-        local value = lease .. ' ' .. ARGV[1]
-        -- a master whose memory is full rejects this command, but not the next one
-        if stored ~= value then
-          redis.call('hset', KEYS[i], owner, value)
-        end
-        redis.call('pexpire', KEYS[i], lease)
-      end
-      redis.call('pexpire', 'redlock:token:' .. KEYS[i], retention)
-    end
-    return 1
-  end
-
-  -- 'confirm' stores a fencing token, unless a larger one is stored.
-  local token, retention = ...
-  for i = first, last do
-    if tonumber(redis.call('get', 'redlock:token:' .. KEYS[i]) or 0) > tonumber(token) then
-      return 0
-    end
-  end
-  for i = first, last do
-    redis.call('set', 'redlock:token:' .. KEYS[i], token, 'px', retention)
-  end
-  return 1
-end
-
-local replies, k, a = {}, 0, 5
-while a < #ARGV do
-  local name, n, count = ARGV[a], tonumber(ARGV[a + 1]), tonumber(ARGV[a + 2])
-  local succeeded, reply
-  if name == 'acquire' then
-    succeeded, reply = pcall(acquire, k + 1, k + n, unpack(ARGV, a + 3, a + 2 + count))
-  elseif name == 'release' then
-    succeeded, reply = pcall(release, k + 1, k + n, unpack(ARGV, a + 3, a + 2 + count))
+local replies, count, position, last, update = {'0', ''}, 1, 1, 0
+while position <= #ARGV[1] do
+  local name, n, owner, a, b, c, d, e, succeeded, reply
+  name, n, owner, a, b, c, d, e, position = struct.unpack('ssssssss', ARGV[1], position)
+  local first = last + 1
+  last = n == '1' and first or last + n
+  if name == 'acquire' or name == 'release' then
+    succeeded, reply = pcall(name == 'acquire' and acquire or release, first, last, owner, a, b, c, d, e)
   else
-    succeeded, reply = pcall(update, name, k + 1, k + n, unpack(ARGV, a + 3, a + 2 + count))
+    update = update or slow_path().update
+    succeeded, reply = pcall(update, name, first, last, owner, a, b)
   end
-  replies[#replies + 1] = succeeded and reply or '!' .. string.gsub(reply, '%s+', ' ')
-  k, a = k + n, a + 3 + count
+  count = count + 1
+  replies[count] = succeeded and reply or '!' .. string.gsub(reply, '%s+', ' ')
 end
-return (time and time[1] .. string.sub('00000' .. time[2], -6) or '0') .. '\n' .. table.concat(replies, '\n')
+if time then
+  replies[1] = time[1] .. string.sub('00000' .. time[2], -6)
+end
+return table.concat(replies, '\n')

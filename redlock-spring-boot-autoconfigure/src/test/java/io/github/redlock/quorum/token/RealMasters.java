@@ -193,7 +193,7 @@ final class RealMasters implements AutoCloseable {
 			script = without(script, "is_owner(KEYS[i], owner) ~= 1");
 		}
 		if (!rule.checksTheBound()) {
-			script = without(script, "tonumber(redis.call('get', 'redlock:token:' .. KEYS[i]) or 0) > tonumber(token)");
+			script = without(script, "tonumber(call('get', 'redlock:token:' .. KEYS[i]) or 0) > tonumber(token)");
 		}
 		return execute(master, script, owner, "confirm", Long.toString(real(token)), "60000");
 	}
@@ -209,18 +209,17 @@ final class RealMasters implements AutoCloseable {
 	boolean repair(int master, int owner, int token, TokenRule rule) {
 		String script = script();
 		if (rule.repairsInQuarantine()) {
-			script = without(script, "not votes and abstention(lease)");
+			script = without(script, "slow_path().abstention(lease, admitted)");
 		}
 		return execute(master, script, owner, "acquire", "60000", Long.toString(real(token)), "60000", "0", "0");
 	}
 
 	private boolean execute(int master, String script, int owner, String operation, String... arguments) {
-		List<Object> keys = List.of(LOCK, "redlock:member", "redlock:recovery", "redlock:blank", "redlock:replication");
-		List<Object> words = new ArrayList<>(List.of("test", "run_id", "50", "60000 60000 1 0", operation, "1",
-				Integer.toString(arguments.length + 1), Integer.toString(owner)));
-		words.addAll(List.of(arguments));
-		String lines = raw(master, script, ReturnType.VALUE, keys, words.toArray());
-		return lines.endsWith("\n1") || lines.contains("\ngranted ");
+		List<Object> keys = List.of(LOCK, "redlock:member", "redlock:replication");
+		String words = String.join("\0", operation, "1", Integer.toString(owner), String.join("\0", arguments))
+				+ "\0".repeat(6 - arguments.length);
+		String lines = raw(master, script, ReturnType.VALUE, keys, words, "test", "run_id 50 60000 60000 1 0");
+		return lines.endsWith("\n1") || lines.contains("\ngranted");
 	}
 
 	private static String script() {
