@@ -23,7 +23,6 @@ import java.util.concurrent.CompletionStage;
 
 import io.github.redlock.RedLockException;
 import io.github.redlock.quorum.master.AcquireReply;
-import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.Master;
@@ -36,6 +35,7 @@ import io.github.redlock.quorum.round.Round;
 import io.github.redlock.quorum.round.RoundLimiter;
 import io.github.redlock.quorum.round.Verdict;
 import io.github.redlock.quorum.time.Durations;
+import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Moment;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
@@ -96,9 +96,7 @@ final class Acquisition implements CallerQueues.Caller {
 
 	private boolean succeeded;
 
-	/**
-	 * Create an acquisition, on the thread of its caller.
-	 */
+	// runs on the thread of the caller
 	Acquisition(AcquisitionContext context, List<String> keys, LockOptions options) {
 		this.context = context;
 		this.quorum = context.quorum();
@@ -212,7 +210,8 @@ final class Acquisition implements CallerQueues.Caller {
 			this.largestToken = Math.max(this.largestToken, this.round.replies().max(AcquireReply::token));
 		}
 		this.ticket = (this.ticket != 0) ? this.ticket : this.context.tickets().next();
-		int tokens = (this.context.callers().successor(this) != null) ? Grant.MAX_BATCH_SIZE : 1;
+		boolean hasQueued = (this.queueingTimeout != Timer.Cancellable.NONE);
+		int tokens = (hasQueued || hasSuccessor()) ? Grant.MAX_BATCH_SIZE : 1;
 		LockRequest request = new LockRequest(this.keys, this.context.newOwner(), this.lease, this.ticket, tokens);
 		Moment now = this.quorum.clocks().now();
 		long time = this.quorum.agreedTime();
@@ -355,6 +354,18 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	/**
+	 * Leave, but let a successor wait for the release. If its request travelled with the
+	 * release, the lock would never be free for foreign holders, which do not queue.
+	 */
+	void leaveAfter(CompletableFuture<Void> release) {
+		(hasSuccessor() ? release : Futures.done()).whenComplete((released, failure) -> leave());
+	}
+
+	private boolean hasSuccessor() {
+		return this.context.callers().successor(this) != null;
+	}
+
+	/**
 	 * Leave the queues of this process, and pass the lock on to the next caller.
 	 * @return {@code false} if there is none, or if it has to ask the masters
 	 */
@@ -370,17 +381,9 @@ final class Acquisition implements CallerQueues.Caller {
 		return next.succeeded;
 	}
 
-	/**
-	 * Describe this caller, or return {@code null} if it no longer waits.
-	 */
 	@Nullable LockWaiter waiter() {
 		Replies replies = (this.round != null) ? this.round.replies() : null;
-		Busy holder = (replies != null) ? replies.holder() : null;
-		LockWaiter waiter = (replies == null || holder == null)
-				? new LockWaiter(this.options.name(), this.keys, elapsed(), null, null, null)
-				: new LockWaiter(this.options.name(), this.keys, elapsed(), holder.instance(), holder.remaining(),
-						replies.ahead());
-		return this.doneWaiting ? null : waiter;
+		return this.doneWaiting ? null : LockWaiter.of(this.options.name(), this.keys, elapsed(), replies);
 	}
 
 	private Duration timeLeft() {

@@ -220,24 +220,27 @@ final class LeaseKeeper {
 		if (this.released != null) {
 			return this.released;
 		}
-		this.released = Futures.done();
+		CompletableFuture<Void> confirmed = Futures.done();
 		try {
 			if (minimum.compareTo(Duration.ZERO) > 0) {
 				retainFor(minimum);
-				return this.released;
 			}
-			stop();
-			if (validity == null) {
-				this.released = CompletableFuture.allOf(this.round.release());
+			else {
+				stop();
+				confirmed = (validity != null) ? passOnOrRelease(validity)
+						: CompletableFuture.allOf(this.round.release());
 			}
-			else if (!this.caller.passOn(new Grant(this.round, this.grant.start(), this.grant.token(), validity))) {
-				this.released = this.round.release().thenAccept(this::log);
-			}
-			return this.released;
+			return confirmed;
 		}
 		finally {
-			this.caller.leave();
+			this.released = confirmed;
+			this.caller.leaveAfter(confirmed);
 		}
+	}
+
+	private CompletableFuture<Void> passOnOrRelease(Validity validity) {
+		boolean passed = this.caller.passOn(new Grant(this.round, this.grant.start(), this.grant.token(), validity));
+		return passed ? Futures.done() : this.round.release().thenAccept(this::log);
 	}
 
 	private void retainFor(Duration minimum) {

@@ -79,6 +79,8 @@ class QueueTests implements InvocationHandler, Clocks {
 
 	private boolean loopBlocked;
 
+	private CompletableFuture<Boolean> released = CompletableFuture.completedFuture(true);
+
 	private boolean granting;
 
 	private @Nullable String holder;
@@ -277,6 +279,32 @@ class QueueTests implements InvocationHandler, Clocks {
 	}
 
 	@Test
+	void nextCallerAsksTheMastersOnceTheyHaveConfirmedTheRelease() {
+		this.granting = true;
+		QuorumLocks locks = locks(Runnable::run);
+		Lease first = acquire(locks).join();
+		CompletableFuture<Lease> second = acquire(locks);
+		this.released = new CompletableFuture<>();
+		this.calls.clear();
+		first.closeAsync();
+		assertThat(this.calls).containsExactly("release");
+		this.released.complete(true);
+		assertThat(second).isCompleted();
+	}
+
+	@Test
+	void twoCallersThatTakeTurnsFormABatch() {
+		this.granting = true;
+		QuorumLocks locks = locks(Runnable::run);
+		Lease first = acquire(locks).join();
+		CompletableFuture<Lease> second = acquire(locks);
+		first.close();
+		CompletableFuture<Lease> firstAgain = acquire(locks);
+		assertThat(acquiresOf(second.join()::close)).isZero();
+		assertThat(firstAgain).isCompleted();
+	}
+
+	@Test
 	void asksTheMastersAgainAfterManyHandOvers() {
 		assertThat(callersInARow(Duration.ZERO)).isEqualTo(Grant.MAX_BATCH_SIZE);
 	}
@@ -369,7 +397,8 @@ class QueueTests implements InvocationHandler, Clocks {
 		this.calls.add(method.getName());
 		return switch (method.getName()) {
 			case "acquire" -> CompletableFuture.completedStage(new TimedReply(reply(), this.nanos / 1000));
-			case "release", "ping", "breakLock", "confirm", "extend" -> CompletableFuture.completedStage(true);
+			case "release" -> this.released;
+			case "ping", "breakLock", "confirm", "extend" -> CompletableFuture.completedStage(true);
 			case "subscribe" -> subscribe((Runnable) arguments[2], (IntConsumer) arguments[3]);
 			default -> throw new UnsupportedOperationException(method.getName());
 		};

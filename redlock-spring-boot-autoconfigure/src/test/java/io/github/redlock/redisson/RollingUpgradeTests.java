@@ -79,6 +79,18 @@ class RollingUpgradeTests {
 			.isEqualTo(LAMPS - Long.parseLong(Files.readString(stock)));
 	}
 
+	@Test
+	void aBusyInstanceOfTheNewReleaseDoesNotStarveTheOldOne(RedisMasters masters) throws Exception {
+		Path stock = Files.writeString(this.directory.resolve("stock"), Integer.toString(LAMPS));
+		start("new", masters, stock);
+		awaitSales();
+		start("old", masters, stock);
+		awaitSales();
+		while (!this.running.isEmpty()) {
+			endOldest();
+		}
+	}
+
 	private void start(String release, RedisMasters masters, Path stock) throws IOException {
 		Path sold = this.directory.resolve("sold-" + this.started.size());
 		Path log = this.directory.resolve("log-" + this.started.size());

@@ -29,10 +29,9 @@
  * announcements are missing, it begins after a <b>pause</b> of at most a second.
  * <li>A free lock is <b>reserved</b> for the first process, but only for a while after
  * another one has requested it, since the first one may have crashed.
- * <li>If other callers were waiting when the lock was requested, it passes from caller to
- * caller. At the end of this <b>batch</b> ({@link io.github.redlock.quorum.round.Grant}),
- * it is released, and the next caller asks the masters, behind the processes that wait
- * there.
+ * <li>If callers have queued in the process, the lock passes from caller to caller. At
+ * the end of this <b>batch</b> ({@link io.github.redlock.quorum.round.Grant}), it is
+ * released, and the next caller asks the masters, behind the processes that wait there.
  * <li>A caller that gives up <b>leaves</b> the queues.
  * </ol>
  */
