@@ -16,12 +16,16 @@
 
 package io.github.redlock.autoconfigure;
 
+import java.io.File;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import io.github.redlock.test.RedisMaster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -64,7 +68,10 @@ public enum Refusal {
 
 		@Override
 		public void begin(RedisMaster master) {
-			set(master, "dir", "/proc");
+			// Redis 7 refuses to change 'dir', but no file can replace a directory
+			File snapshot = snapshot(master);
+			snapshot.delete();
+			assertThat(snapshot.mkdir()).isTrue();
 			set(master, "save", "1 1000000");
 			await().pollInterval(Duration.ofMillis(20)).until(() -> {
 				MasterProbe.of(master).command("BGSAVE");
@@ -75,6 +82,14 @@ public enum Refusal {
 		@Override
 		public void end(RedisMaster master) {
 			set(master, "save", "");
+			assertThat(snapshot(master).delete()).isTrue();
+		}
+
+		private File snapshot(RedisMaster master) {
+			Matcher process = Pattern.compile("process_id:(\\d+)")
+				.matcher(MasterProbe.of(master).command("INFO", "server"));
+			assertThat(process.find()).isTrue();
+			return new File("/proc/" + process.group(1) + "/cwd/dump.rdb");
 		}
 
 	},

@@ -144,7 +144,9 @@ class RestartedMasterTests {
 					redLock.lock("before").run(() -> {
 					});
 					String before = master.command("GET", "redlock:replication");
-					master.command("DEBUG", "CHANGE-REPL-ID");
+					// Redis 7 disables DEBUG CHANGE-REPL-ID
+					master.command("REPLICAOF", "127.0.0.1", "1");
+					master.command("REPLICAOF", "NO", "ONE");
 					redLock.lock("after").waitFor(Duration.ZERO).run(() -> {
 					});
 					assertThat(master.command("GET", "redlock:replication")).isNotEmpty().isNotEqualTo(before);
