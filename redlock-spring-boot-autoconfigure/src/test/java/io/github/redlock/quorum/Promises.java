@@ -169,14 +169,11 @@ final class Promises {
 	private void checkExclusion(String key) {
 		int valid = 0;
 		for (HeldLease lease : this.open.keySet()) {
-			valid += (lease.keys().contains(key) && isValid(lease)) ? 1 : 0;
+			valid += (lease.keys().contains(key) && lease.isValid()) ? 1 : 0;
 		}
-		require(valid <= 1 || hasFastMasters(), valid + " valid leases on '" + key + "' (S1)");
-	}
-
-	// asking the lease itself would make it read the clock
-	private static boolean isValid(HeldLease lease) {
-		return lease.isValid();
+		if (valid > 1) {
+			require(hasFastMasters(), valid + " valid leases on '" + key + "' (S1)");
+		}
 	}
 
 	/**
@@ -186,15 +183,17 @@ final class Promises {
 	 */
 	private void checkLease(HeldLease lease, Work work) {
 		long now = this.world.now();
-		boolean valid = isValid(lease);
+		boolean valid = lease.isValid();
 		if (valid) {
 			work.lastValid = now;
 		}
 		else if (this.ends.get(lease) == End.LOST || now - work.client.pausedUntil() <= NOTIFICATION_TIME) {
 			return;
 		}
-		require(hasFastMasters() || isKept(lease, work.client.masters()), "a majority can grant the lock of a "
-				+ (valid ? "valid lease" : "lease whose loss was not reported") + " to another owner (S1, S7)");
+		if (!isKept(lease, work.client.masters())) {
+			require(hasFastMasters(), "a majority can grant the lock of a "
+					+ (valid ? "valid lease" : "lease whose loss was not reported") + " to another owner (S1, S7)");
+		}
 		require(now - work.lastValid <= NOTIFICATION_TIME, "a loss was not reported (S7)");
 	}
 

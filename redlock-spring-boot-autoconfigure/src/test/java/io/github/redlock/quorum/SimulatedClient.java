@@ -201,7 +201,7 @@ final class SimulatedClient implements Clocks, Timer {
 	@Override
 	public Cancellable schedule(Runnable task, Duration delay) {
 		Task scheduled = new Task(task, monotonic() + Math.max(0, delay.toNanos()));
-		after(delay.toNanos(), scheduled);
+		scheduled.runAfter(delay.toNanos());
 		return scheduled;
 	}
 
@@ -431,11 +431,15 @@ final class SimulatedClient implements Clocks, Timer {
 			this.due = due;
 		}
 
+		private void runAfter(long nanos) {
+			after((long) Math.ceil(nanos / SimulatedClient.this.rate) + 1, this);
+		}
+
 		@Override
 		public void run() {
 			long left = this.due - monotonic();
 			if (left > 0 && !this.cancelled) {
-				after((long) Math.ceil(left / SimulatedClient.this.rate), this);
+				runAfter(left);
 			}
 			else if (!this.cancelled) {
 				this.code.run();

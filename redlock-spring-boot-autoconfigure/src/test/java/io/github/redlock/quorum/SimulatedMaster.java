@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
@@ -304,7 +305,7 @@ final class SimulatedMaster {
 		this.upSince = this.world.now();
 		List<List<Runnable>> connections = new ArrayList<>(this.whenResumed.values());
 		this.whenResumed.clear();
-		Collections.shuffle(connections, this.world.random);
+		Collections.shuffle(connections, new Random(this.world.random.nextLong()));
 		connections.forEach((commands) -> commands.forEach(Runnable::run));
 	}
 

@@ -17,7 +17,7 @@
 package io.github.redlock.quorum;
 
 import java.util.PriorityQueue;
-import java.util.Random;
+import java.util.SplittableRandom;
 
 /**
  * Virtual time, which advances only from event to event, and random numbers from one
@@ -29,7 +29,8 @@ final class SimulatedWorld {
 
 	private static final long MOST_EVENTS = 1_000_000;
 
-	final Random random;
+	/** Unlike those of {@code Random}, its first numbers differ for adjacent seeds. */
+	final SplittableRandom random;
 
 	private final PriorityQueue<Event> events = new PriorityQueue<>();
 
@@ -40,7 +41,7 @@ final class SimulatedWorld {
 	private long trace;
 
 	SimulatedWorld(long seed) {
-		this.random = new Random(seed);
+		this.random = new SplittableRandom(seed);
 	}
 
 	/**
