@@ -437,7 +437,7 @@ local function release(first, last, owner, unanswered, lease, ticket, stay_queue
   return released and '1' or '0'
 end
 
-local replies, count, position, last, update = {'0', ''}, 1, 1, 0
+local replies, position, last, update = '', 1, 0
 while position <= #ARGV[1] do
   local name, n, owner, a, b, c, d, e, succeeded, reply
   name, n, owner, a, b, c, d, e, position = struct.unpack('ssssssss', ARGV[1], position)
@@ -449,10 +449,6 @@ while position <= #ARGV[1] do
     update = update or slow_path().update
     succeeded, reply = pcall(update, name, first, last, owner, a, b)
   end
-  count = count + 1
-  replies[count] = succeeded and reply or '!' .. string.gsub(reply, '%s+', ' ')
+  replies = replies .. '\n' .. (succeeded and reply or '!' .. string.gsub(reply, '%s+', ' '))
 end
-if time then
-  replies[1] = time[1] .. string.sub('00000' .. time[2], -6)
-end
-return table.concat(replies, '\n')
+return time and time[1] .. string.sub('00000', #time[2]) .. time[2] .. replies or '0' .. replies
