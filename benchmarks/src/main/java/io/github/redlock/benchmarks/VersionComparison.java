@@ -45,8 +45,11 @@ public final class VersionComparison {
 
 	private static final Duration TURN = Duration.ofMillis(500);
 
-	/** The number of turns of each version before the measurement. */
-	private static final int WARM_UP_TURNS = 30;
+	/**
+	 * The number of turns of each version before the measurement. With one caller, the
+	 * compiler is busy for about as long.
+	 */
+	private static final int WARM_UP_TURNS = 80;
 
 	/** The number of turns of each version that are measured. */
 	private static final int TURNS = 30;
