@@ -183,7 +183,7 @@ class ValidatedProperties {
 		boolean group = nodes.stream()
 			.anyMatch((node) -> node.isReplicated() || node.getSentinel() != null || node.getCluster() != null);
 		Duration longest = properties.getMaxLease().plus(group ? FAILOVER_GRACE : Duration.ZERO);
-		Duration sufficient = longest.plus(longest.minus(QuorumSettings.validityOf(longest)));
+		Duration sufficient = longest.plus(longest.minus(QuorumSettings.withoutDrift(longest)));
 		Duration quarantine = properties.getRecovery().getQuarantine();
 		if (quarantine == null) {
 			return sufficient;
@@ -232,7 +232,7 @@ class ValidatedProperties {
 
 	private static Duration usableLease(String property, @Nullable Duration value) {
 		Duration lease = positive(property, value);
-		if (QuorumSettings.validityOf(lease).compareTo(Duration.ZERO) <= 0) {
+		if (QuorumSettings.withoutDrift(lease).compareTo(Duration.ZERO) <= 0) {
 			throw new InvalidRedLockPropertyException(property, lease,
 					"It is too short: 1 % and 2 ms of it are reserved for clock drift, and nothing would be left",
 					"Write a few seconds, such as '30s'.");
@@ -248,7 +248,7 @@ class ValidatedProperties {
 	 * @throws IllegalArgumentException if the value is too short or too long
 	 */
 	static void check(String attribute, Duration value, Duration maxLease) {
-		Duration validity = QuorumSettings.validityOf(value);
+		Duration validity = QuorumSettings.withoutDrift(value);
 		boolean held = attribute.equals("lease") || attribute.equals("maxHold");
 		if (value.isNegative() || (held && validity.compareTo(Duration.ZERO) <= 0)) {
 			throw new IllegalArgumentException("it is too short");

@@ -50,8 +50,8 @@ import org.jspecify.annotations.Nullable;
 final class Acquisition implements CallerQueues.Caller {
 
 	/**
-	 * While no holder is known, at least this many rounds are tried, even after the wait
-	 * time. Otherwise, all contenders could fail.
+	 * While the masters answer but name no holder, at least this many rounds are tried,
+	 * even after the wait time. Otherwise, all contenders could fail.
 	 */
 	private static final int MIN_ROUNDS_WITHOUT_HOLDER = 5;
 
@@ -303,7 +303,9 @@ final class Acquisition implements CallerQueues.Caller {
 		}
 		try {
 			end();
-			passOnTicket();
+			if (this.ticket != 0) {
+				passOnTicket();
+			}
 		}
 		finally {
 			report(failure);
@@ -313,10 +315,10 @@ final class Acquisition implements CallerQueues.Caller {
 
 	private void passOnTicket() {
 		Acquisition successor = this.context.callers().successor(this);
-		if (this.ticket != 0 && successor == null) {
+		if (successor == null) {
 			leaveMasterQueues();
 		}
-		else if (this.ticket != 0 && successor != null && successor.ticket == 0) {
+		else if (successor.ticket == 0) {
 			// greater, so that a late message of this caller does not remove it
 			successor.ticket = this.ticket + 1;
 		}
@@ -333,7 +335,7 @@ final class Acquisition implements CallerQueues.Caller {
 		this.retries.end();
 		this.queueingTimeout.cancel();
 		if (this.round != null) {
-			this.round.abandon();
+			this.round.abandonIfUndecided();
 		}
 	}
 

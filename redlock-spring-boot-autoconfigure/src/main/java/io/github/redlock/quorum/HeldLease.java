@@ -31,7 +31,6 @@ import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Moment;
 import io.github.redlock.quorum.time.Timer;
-import io.github.redlock.quorum.time.Validity;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,8 +63,6 @@ final class HeldLease implements Lease {
 
 	private final LeaseNotifier notifier;
 
-	private final Grant grant;
-
 	private final LeaseKeeper keeper;
 
 	private final List<Runnable> lossActions = new CopyOnWriteArrayList<>();
@@ -80,7 +77,7 @@ final class HeldLease implements Lease {
 
 	private volatile LockOptions options;
 
-	private volatile Validity validity;
+	private volatile Grant grant;
 
 	private volatile boolean delivered;
 
@@ -95,14 +92,13 @@ final class HeldLease implements Lease {
 		this.notifier = context.notifier();
 		this.grant = grant;
 		this.options = options;
-		this.validity = grant.validity();
-		this.keeper = new LeaseKeeper(this.quorum, grant, this, caller);
+		this.keeper = new LeaseKeeper(this.quorum, grant.round(), this, caller);
 	}
 
 	void begin(QuorumObserver.Holding observation) {
 		this.observation = observation;
 		this.notifier.begun(this);
-		trustFor(this.validity);
+		trust(this.grant);
 		this.keeper.begin();
 	}
 
@@ -127,7 +123,7 @@ final class HeldLease implements Lease {
 
 	@Override
 	public List<String> keys() {
-		return round().request().keys();
+		return this.grant.round().request().keys();
 	}
 
 	@Override
@@ -140,9 +136,8 @@ final class HeldLease implements Lease {
 		return this.grant.token();
 	}
 
-	// successive leases of this process may share it
-	Round round() {
-		return this.grant.round();
+	Grant grant() {
+		return this.grant;
 	}
 
 	LockOptions options() {
@@ -165,7 +160,7 @@ final class HeldLease implements Lease {
 	@Override
 	public synchronized Duration remaining() {
 		return (this.state != State.HELD) ? Duration.ZERO
-				: Durations.max(Duration.ZERO, this.validity.remainingAt(this.quorum.clocks().now()));
+				: Durations.max(Duration.ZERO, this.grant.remainingAt(this.quorum.clocks().now()));
 	}
 
 	@Override
@@ -193,7 +188,7 @@ final class HeldLease implements Lease {
 			this.options = this.options.withHold(atLeast, atMost)
 				.withHold(heldByMonotonicClock().plus(atLeast), age().plus(atMost));
 			if (remaining().compareTo(atMost) > 0) {
-				trustFor(new Validity(this.quorum.clocks().now(), atMost));
+				trust(this.grant.withValidity(this.quorum.clocks().now(), atMost));
 			}
 		}
 		renew();
@@ -219,11 +214,12 @@ final class HeldLease implements Lease {
 	 * {@code maxHold}.
 	 * @return the validity from when it was asked for; not positive if nothing is left
 	 */
-	Duration validityOf(Duration requested, Moment asked) {
+	Duration validityAfterRenewal(Duration requested, Moment asked) {
 		Duration maxHold = this.options.maxHold();
 		// again, because the request was only limited by the monotonic clock
-		return this.quorum.validityOf((maxHold != null)
-				? Durations.min(requested, maxHold.minus(this.grant.start().until(asked))) : requested);
+		return this.quorum.settings()
+			.validityOf((maxHold != null) ? Durations.min(requested, maxHold.minus(this.grant.start().until(asked)))
+					: requested);
 	}
 
 	/**
@@ -231,10 +227,10 @@ final class HeldLease implements Lease {
 	 */
 	void extendValidity(Moment asked, Duration requested) {
 		synchronized (this) {
-			Validity extended = new Validity(asked, validityOf(requested, asked));
+			Grant extended = this.grant.withValidity(asked, validityAfterRenewal(requested, asked));
 			Moment now = this.quorum.clocks().now();
-			if (isValid() && extended.remainingAt(now).compareTo(this.validity.remainingAt(now)) > 0) {
-				trustFor(extended);
+			if (isValid() && extended.remainingAt(now).compareTo(this.grant.remainingAt(now)) > 0) {
+				trust(extended);
 			}
 		}
 		loseIfExpired();
@@ -246,8 +242,8 @@ final class HeldLease implements Lease {
 		}
 	}
 
-	private synchronized void trustFor(Validity validity) {
-		this.validity = validity;
+	private synchronized void trust(Grant grant) {
+		this.grant = grant;
 		Timer.Cancellable former = this.nextCheck;
 		this.nextCheck = this.quorum.loop()
 			.independentTimer()
@@ -258,7 +254,7 @@ final class HeldLease implements Lease {
 	private void checkExpiry() {
 		synchronized (this) {
 			if (isValid()) {
-				trustFor(this.validity);
+				trust(this.grant);
 			}
 			else if (this.state != State.HELD) {
 				return;
@@ -345,10 +341,10 @@ final class HeldLease implements Lease {
 		Duration minimum = used ? this.options.atLeast().minus(heldByMonotonicClock()) : Duration.ZERO;
 		if (!end(State.CLOSED)) {
 			boolean releases = (this.state == State.LOST && !(this.shutDown && this.delivered));
-			return releases ? this.quorum.loop().submit(() -> this.keeper.release(null, minimum)) : Futures.done();
+			return releases ? this.quorum.loop().submit(() -> this.keeper.release(false, minimum)) : Futures.done();
 		}
 		try {
-			return this.quorum.loop().submit(() -> this.keeper.release(this.validity, minimum));
+			return this.quorum.loop().submit(() -> this.keeper.release(true, minimum));
 		}
 		finally {
 			this.ended.complete(null);

@@ -23,7 +23,6 @@ import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.Recovering;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.Master;
-import io.github.redlock.quorum.round.Grant;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.QuorumCall;
 import io.github.redlock.quorum.round.Round;
@@ -31,7 +30,6 @@ import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Moment;
 import io.github.redlock.quorum.time.Timer;
-import io.github.redlock.quorum.time.Validity;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,8 +52,6 @@ final class LeaseKeeper {
 
 	private final Quorum quorum;
 
-	private final Grant grant;
-
 	private final Round round;
 
 	private final HeldLease lease;
@@ -74,10 +70,9 @@ final class LeaseKeeper {
 
 	private @Nullable CompletableFuture<Void> released;
 
-	LeaseKeeper(Quorum quorum, Grant grant, HeldLease lease, Acquisition caller) {
+	LeaseKeeper(Quorum quorum, Round round, HeldLease lease, Acquisition caller) {
 		this.quorum = quorum;
-		this.grant = grant;
-		this.round = grant.round();
+		this.round = round;
 		this.lease = lease;
 		this.caller = caller;
 	}
@@ -92,7 +87,8 @@ final class LeaseKeeper {
 
 	private void beginRenewals() {
 		if (this.nextRenewal == Timer.Cancellable.NONE) {
-			scheduleRenewal(interval().minus(this.grant.validity().since().until(this.quorum.clocks().now())));
+			Duration age = this.lease.grant().validSince().until(this.quorum.clocks().now());
+			scheduleRenewal(interval().minus(age));
 		}
 	}
 
@@ -124,7 +120,7 @@ final class LeaseKeeper {
 	CompletableFuture<Boolean> renew() {
 		Moment asked = this.quorum.clocks().now();
 		LockRequest request = this.round.request().withLease(leaseToRequest());
-		if (this.stopped || this.lease.validityOf(request.lease(), asked).compareTo(Duration.ZERO) <= 0) {
+		if (this.stopped || this.lease.validityAfterRenewal(request.lease(), asked).compareTo(Duration.ZERO) <= 0) {
 			return CompletableFuture.completedFuture(false);
 		}
 		QuorumCall call = new QuorumCall(this.quorum, (master, answer) -> master.extend(request, answer));
@@ -151,7 +147,7 @@ final class LeaseKeeper {
 	boolean hasReachedMaxHold() {
 		Duration maxHold = this.lease.options().maxHold();
 		Duration maxLease = this.quorum.settings().maxLease();
-		Duration margin = maxLease.minus(this.quorum.validityOf(maxLease));
+		Duration margin = maxLease.minus(this.quorum.settings().validityOf(maxLease));
 		return maxHold != null && maxHold.minus(this.lease.age()).compareTo(margin) <= 0;
 	}
 
@@ -211,12 +207,12 @@ final class LeaseKeeper {
 	/**
 	 * Release the lock, or pass it on to the next caller in this process. Further calls
 	 * return the same future.
-	 * @param validity the validity of the lease, or {@code null} if it was lost
+	 * @param valid whether the lease was still valid when it was closed
 	 * @param minimum for how long the masters must still keep the lock
 	 * @return a future that completes once a majority has confirmed or can no longer do
 	 * so, and immediately if the masters keep the lock
 	 */
-	CompletableFuture<Void> release(@Nullable Validity validity, Duration minimum) {
+	CompletableFuture<Void> release(boolean valid, Duration minimum) {
 		if (this.released != null) {
 			return this.released;
 		}
@@ -227,8 +223,7 @@ final class LeaseKeeper {
 			}
 			else {
 				stop();
-				confirmed = (validity != null) ? passOnOrRelease(validity)
-						: CompletableFuture.allOf(this.round.release());
+				confirmed = valid ? passOnOrRelease() : CompletableFuture.allOf(this.round.release());
 			}
 			return confirmed;
 		}
@@ -238,9 +233,8 @@ final class LeaseKeeper {
 		}
 	}
 
-	private CompletableFuture<Void> passOnOrRelease(Validity validity) {
-		boolean passed = this.caller.passOn(new Grant(this.round, this.grant.start(), this.grant.token(), validity));
-		return passed ? Futures.done() : this.round.release().thenAccept(this::log);
+	private CompletableFuture<Void> passOnOrRelease() {
+		return this.caller.passOn(this.lease.grant()) ? Futures.done() : this.round.release().thenAccept(this::log);
 	}
 
 	private void retainFor(Duration minimum) {

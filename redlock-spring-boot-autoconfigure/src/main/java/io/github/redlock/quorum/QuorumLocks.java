@@ -35,7 +35,6 @@ import io.github.redlock.RedLockException;
 import io.github.redlock.RedLockListener;
 import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.master.LockNode;
-import io.github.redlock.quorum.master.LockScan;
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.master.MasterStatus;
 import io.github.redlock.quorum.round.Inspection;
@@ -63,8 +62,6 @@ public final class QuorumLocks implements AutoCloseable {
 
 	private final EventLoop loop;
 
-	private final Executor callbacks;
-
 	private final LeaseNotifier notifier;
 
 	private final AcquisitionContext context;
@@ -91,7 +88,6 @@ public final class QuorumLocks implements AutoCloseable {
 			Iterable<? extends RedLockListener> listeners, QuorumObserver observer) {
 		this.quorum = quorum;
 		this.loop = quorum.loop();
-		this.callbacks = callbacks;
 		this.notifier = new LeaseNotifier(callbacks, listeners);
 		this.context = AcquisitionContext.of(quorum, random, this.notifier, observer);
 		this.watch = new MasterWatch(quorum);
@@ -138,7 +134,7 @@ public final class QuorumLocks implements AutoCloseable {
 			else if (!future.complete(lease)) {
 				lease.discard();
 			}
-		}, this.callbacks).exceptionally((failure) -> {
+		}, this.notifier.callbacks()).exceptionally((failure) -> {
 			// if the executor rejects the callback, the caller has not been notified yet
 			future.completeExceptionally(failure);
 			if (future.isCompletedExceptionally()) {
@@ -171,7 +167,7 @@ public final class QuorumLocks implements AutoCloseable {
 	 */
 	public CompletableFuture<@Nullable LockHolder> inspect(String key) {
 		return this.loop.submit(() -> new Inspection(this.quorum).holder(List.of(key)))
-			.thenApplyAsync((holder) -> (holder != null) ? describe(key, holder) : null, this.callbacks);
+			.thenApplyAsync((holder) -> (holder != null) ? describe(key, holder) : null, this.notifier.callbacks());
 	}
 
 	private static LockHolder describe(String key, Busy holder) {
@@ -183,29 +179,12 @@ public final class QuorumLocks implements AutoCloseable {
 	}
 
 	/**
-	 * List locks of all processes that are held on a master. Each call scans a bounded
-	 * number of keys.
-	 * @param cursor where to begin: {@link LockScan#START}, or the cursor of the previous
-	 * page from the same master
-	 * @return a future of a page of locks, which fails if the master is not available
-	 */
-	public CompletableFuture<LockScan> scan(String name, String cursor) {
-		CompletableFuture<LockScan> scan = this.quorum.masters()
-			.stream()
-			.filter((master) -> master.name().equals(name))
-			.findFirst()
-			.map((master) -> master.scan(cursor).toCompletableFuture())
-			.orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException("No master is available")));
-		return Futures.continuedOn(scan, this.callbacks);
-	}
-
-	/**
 	 * Check whether each master votes.
-	 * @return a future of the statuses, in the order of the masters; it completes within
-	 * the node timeout, never exceptionally
+	 * @return a future of the statuses, in the order of the masters; it completes once
+	 * each of them has answered or timed out
 	 */
 	public CompletableFuture<List<MasterStatus>> checkMasters() {
-		return Futures.continuedOn(this.loop.submit(new Inspection(this.quorum)::statuses), this.callbacks);
+		return Futures.continuedOn(this.loop.submit(new Inspection(this.quorum)::statuses), this.notifier.callbacks());
 	}
 
 	/**
@@ -241,7 +220,7 @@ public final class QuorumLocks implements AutoCloseable {
 		CompletableFuture<Integer> call = askAll((master, answer) -> master.breakLock(key, answer));
 		// after the request, since their holders release their locks at once
 		broken.forEach(HeldLease::lose);
-		return Futures.continuedOn(call, this.callbacks);
+		return Futures.continuedOn(call, this.notifier.callbacks());
 	}
 
 	private CompletableFuture<Integer> askAll(BiConsumer<Master, Consumer<@Nullable Boolean>> question) {

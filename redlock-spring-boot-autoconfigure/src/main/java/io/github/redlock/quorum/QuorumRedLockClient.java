@@ -30,8 +30,6 @@ import java.util.function.Function;
 
 import io.github.redlock.KeyRules;
 import io.github.redlock.Lease;
-import io.github.redlock.LeaseLostException;
-import io.github.redlock.LeaseScope;
 import io.github.redlock.LockBusyException;
 import io.github.redlock.LockHolder;
 import io.github.redlock.RedLockClient;
@@ -73,7 +71,7 @@ public final class QuorumRedLockClient implements RedLockClient {
 					"'keys' must not contain more than %d keys, but has %d; use one key that stands for all of them"
 						.formatted(MAX_KEYS, distinct.size()));
 		}
-		return new Spec(distinct, this.defaults);
+		return new Spec(this.locks, distinct, this.defaults);
 	}
 
 	@Override
@@ -99,12 +97,9 @@ public final class QuorumRedLockClient implements RedLockClient {
 		return value;
 	}
 
-	@SuppressWarnings("unchecked")
-	private static <E extends Throwable> E unchecked(Throwable ex) throws E {
-		throw (E) ex;
-	}
+	private static final class Spec implements LockSpec {
 
-	private final class Spec implements LockSpec {
+		private final QuorumLocks locks;
 
 		private final List<String> keys;
 
@@ -112,7 +107,8 @@ public final class QuorumRedLockClient implements RedLockClient {
 
 		private boolean waitForSet;
 
-		private Spec(List<String> keys, LockOptions options) {
+		private Spec(QuorumLocks locks, List<String> keys, LockOptions options) {
+			this.locks = locks;
 			this.keys = keys;
 			this.options = options;
 		}
@@ -120,7 +116,7 @@ public final class QuorumRedLockClient implements RedLockClient {
 		@Override
 		public LockSpec lease(Duration lease) {
 			this.options = this.options.withLease(notNull(lease, "lease"))
-				.requireWithin(QuorumRedLockClient.this.locks.settings().maxLease());
+				.requireWithin(this.locks.settings().maxLease());
 			return this;
 		}
 
@@ -166,71 +162,25 @@ public final class QuorumRedLockClient implements RedLockClient {
 
 		@Override
 		public <T extends @Nullable Object> T call(Callable<T> task) {
-			notNull(task, "task");
-			QuorumLocks locks = QuorumRedLockClient.this.locks;
-			TaskLeases leases = new TaskLeases(locks, LeaseScope.current(), this.keys);
-			if (!leases.missing().isEmpty()) {
-				leases.add(locks.acquire(leases.missing(), this.options));
-			}
-			Throwable failure = null;
-			try (LeaseScope scope = LeaseScope.open(leases.all())) {
-				return task.call();
-			}
-			catch (Throwable ex) {
-				failure = ex;
-				throw QuorumRedLockClient.<RuntimeException>unchecked(ex);
-			}
-			finally {
-				close(leases, failure);
-			}
-		}
-
-		private void close(TaskLeases leases, @Nullable Throwable failure) {
-			LeaseLostException lost;
-			try {
-				lost = leases.lost();
-			}
-			finally {
-				leases.close();
-			}
-			if (lost != null) {
-				QuorumRedLockClient.this.locks.awaitLossCallbacks(leases.all());
-				if (failure == null) {
-					throw lost;
-				}
-				TaskLeases.addLoss(failure, lost);
-			}
+			return new GuardedTask(this.locks, this.keys, this.options).call(notNull(task, "task"));
 		}
 
 		@Override
 		public <T extends @Nullable Object> CompletableFuture<T> callAsync(
 				Function<Lease, ? extends CompletionStage<T>> task) {
-			notNull(task, "task");
-			QuorumLocks locks = QuorumRedLockClient.this.locks;
-			LeaseScope scope = LeaseScope.current();
-			TaskLeases leases = new TaskLeases(locks, scope, this.keys);
-			AsyncGuardedTask<T> result = new AsyncGuardedTask<>(task, leases, scope);
-			if (leases.missing().isEmpty()) {
-				result.begin();
-			}
-			else {
-				CompletableFuture<HeldLease> acquisition = new CompletableFuture<>();
-				result.beginAfter(acquisition);
-				locks.acquireFor(acquisition, leases.missing(), this.options);
-			}
-			return result;
+			return new GuardedTask(this.locks, this.keys, this.options).callAsync(notNull(task, "task"));
 		}
 
 		@Override
 		public Lease acquire() {
-			return QuorumRedLockClient.this.locks.acquire(this.keys, this.options);
+			return this.locks.acquire(this.keys, this.options);
 		}
 
 		@Override
 		public Optional<Lease> tryAcquire() {
 			LockOptions once = this.waitForSet ? this.options : this.options.withWaitFor(Duration.ZERO);
 			try {
-				return Optional.of(QuorumRedLockClient.this.locks.acquire(this.keys, once));
+				return Optional.of(this.locks.acquire(this.keys, once));
 			}
 			catch (LockBusyException ex) {
 				return Optional.empty();
@@ -239,7 +189,7 @@ public final class QuorumRedLockClient implements RedLockClient {
 
 		@Override
 		public CompletableFuture<Lease> acquireAsync() {
-			return QuorumRedLockClient.this.locks.acquireAsync(this.keys, this.options);
+			return this.locks.acquireAsync(this.keys, this.options);
 		}
 
 	}

@@ -34,8 +34,8 @@
  * <ol>
  * <li>{@link io.github.redlock.quorum.QuorumRedLockClient} checks the keys, and asks
  * {@link io.github.redlock.quorum.QuorumLocks} for them. Tasks and annotated methods skip
- * the keys that the call chain already holds ({@code TaskLeases}); {@code acquire()} does
- * not.
+ * the keys that the call chain already holds ({@code GuardedTask}); {@code acquire()}
+ * does not.
  * <li>An {@code Acquisition} waits in the queue of its keys until it is first in this
  * process ({@link io.github.redlock.quorum.queue}).
  * <li>It begins a {@link io.github.redlock.quorum.round.Round}: all masters are asked at
@@ -57,7 +57,8 @@
  * <li>Callers run {@code QuorumRedLockClient} with its tasks, {@code QuorumLocks},
  * {@code HeldLease} and {@code LeaseNotifier}. These submit tasks to the loop.
  * <li>A timer checks whether leases have expired, even if the loop is late.
- * <li>Callbacks of the application run on the threads of an executor.
+ * <li>The code of the application runs on the thread of its caller. Callbacks of futures
+ * and of lost leases run on an executor.
  * </ul>
  * <h2>Terms</h2>
  * <dl>
@@ -79,7 +80,7 @@
  * <dd>A mark that a release leaves on a master for requests that may still arrive. The
  * master refuses them ({@code AcquireReply.AlreadyReleased}).
  * <dt>suspended master
- * <dd>One that has not answered several requests in a row. It gets no acquisitions or
+ * <dd>One that has not answered several requests in a row. It takes no part in rounds or
  * renewals until it answers again.
  * <dt>foreign holder
  * <dd>A client that holds a lock without queueing on the masters, such as Redisson.
@@ -110,8 +111,8 @@
  * expiry for each owner, and a process one ticket for each mode. A release would notify
  * all readers at the head of the queue, and readers need no write-back. In this process,
  * {@code CallerQueues} would have to let several callers pass, but never pass a lock from
- * a reader to a writer. {@code Replies} would have to expect several holders, and
- * {@code TaskLeases} decides what covers a nested call.
+ * a reader to a writer. {@code AcquireReply.Busy} and {@code Replies} would have to
+ * expect several holders, and {@code GuardedTask} decides what covers a nested call.
  * </ul>
  * <h2>Literature</h2>
  * <ul>

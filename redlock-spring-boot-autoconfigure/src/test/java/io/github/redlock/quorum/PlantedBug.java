@@ -40,7 +40,7 @@ enum PlantedBug {
 	/** The wall clock, which alone runs while a machine sleeps, is ignored. */
 	MONOTONIC_CLOCK_ONLY("S1"),
 
-	/** The lease is considered valid regardless of the clock. */
+	/** The readings of the clocks that measure the validity never change. */
 	NO_VALIDITY_CHECK("S2"),
 
 	/** The largest token is used, but not written back. */

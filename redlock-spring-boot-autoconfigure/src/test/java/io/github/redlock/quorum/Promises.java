@@ -134,7 +134,7 @@ final class Promises {
 	}
 
 	Grants grants() {
-		return new Grants(this.leases, this.rounds.size(), this.refusals);
+		return new Grants(this.leases, this.rounds.size(), this.refusals, this.world.trace());
 	}
 
 	private boolean hasFastMasters() {
@@ -198,7 +198,7 @@ final class Promises {
 	}
 
 	private static boolean isKept(HeldLease lease, List<SimulatedMaster> masters) {
-		LockRequest request = lease.round().request();
+		LockRequest request = lease.grant().round().request();
 		for (String key : request.keys()) {
 			int free = 0;
 			for (SimulatedMaster master : masters) {
@@ -262,8 +262,8 @@ final class Promises {
 
 	void granted(SimulatedClient client, HeldLease lease) {
 		this.leases++;
-		LockRequest request = lease.round().request();
-		if (this.rounds.add(lease.round()) && isCalm()) {
+		LockRequest request = lease.grant().round().request();
+		if (this.rounds.add(lease.grant().round()) && isCalm()) {
 			overtakes(request.process());
 		}
 		long age = client.trueTime() - this.asked.getOrDefault(request.owner(), Long.MIN_VALUE / 2);
@@ -322,19 +322,21 @@ final class Promises {
 	}
 
 	/**
-	 * The number of leases, rounds and refusals.
+	 * The result of one or more schedules.
 	 *
 	 * @param leases the number of leases
 	 * @param rounds the number of successful rounds; the other leases were handed over
 	 * within a process
 	 * @param refusals the number of failed or cancelled acquisitions
+	 * @param trace a hash of the times of all events
 	 */
-	record Grants(long leases, long rounds, long refusals) {
+	record Grants(long leases, long rounds, long refusals, long trace) {
 
-		static final Grants NONE = new Grants(0, 0, 0);
+		static final Grants NONE = new Grants(0, 0, 0, 0);
 
 		Grants plus(Grants more) {
-			return new Grants(this.leases + more.leases, this.rounds + more.rounds, this.refusals + more.refusals);
+			return new Grants(this.leases + more.leases, this.rounds + more.rounds, this.refusals + more.refusals,
+					this.trace + more.trace);
 		}
 
 	}

@@ -260,7 +260,7 @@ class QueueTests implements InvocationHandler, Clocks {
 		this.calls.clear();
 		first.join().close();
 		assertThat(second.join().token()).isGreaterThan(first.join().token());
-		assertThat(second.join().remaining()).isEqualTo(QuorumSettings.validityOf(LEASE));
+		assertThat(second.join().remaining()).isEqualTo(QuorumSettings.withoutDrift(LEASE));
 		assertThat(this.calls).isEmpty();
 		second.join().close();
 		assertThat(this.calls).containsOnlyOnce("release");

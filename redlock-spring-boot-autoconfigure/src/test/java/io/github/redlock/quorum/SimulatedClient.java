@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 import io.github.redlock.Lease;
@@ -33,6 +32,7 @@ import io.github.redlock.quorum.round.QuorumSettings;
 import io.github.redlock.quorum.round.RoundLimiter;
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
+import io.github.redlock.quorum.time.Moment;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
@@ -110,13 +110,11 @@ final class SimulatedClient implements Clocks, Timer {
 			.mapToObj((i) -> new SimulatedNode(world, this, masters.get(i), "master-" + i,
 					!simulation.setting().hasFaults(), bug))
 			.toList();
-		UnaryOperator<Duration> validity = (bug == PlantedBug.NO_VALIDITY_CHECK) ? (lease) -> Duration.ofDays(1)
-				: QuorumSettings::validityOf;
 		Quorum right = Quorum.of(this.nodes, Simulation.SETTINGS, this, new EventLoop(Runnable::run, this),
 				QuorumObserver.NONE);
 		this.limiter = right.limiter();
-		Quorum quorum = new Quorum(right.masters(), majority(bug), validity, right.settings(), right.clocks(),
-				right.loop(), right.limiter(), right.acquisitionLogger(), right.renewalLogger(), right.releaseLogger());
+		Quorum quorum = new Quorum(right.masters(), majority(bug), right.settings(), right.clocks(), right.loop(),
+				right.limiter(), right.acquisitionLogger(), right.renewalLogger(), right.releaseLogger());
 		this.locks = new QuorumLocks(quorum, new Random(world.random.nextLong()), Runnable::run, List.of(listener()),
 				QuorumObserver.NONE);
 	}
@@ -183,6 +181,11 @@ final class SimulatedClient implements Clocks, Timer {
 			}
 		}
 		return monotonic();
+	}
+
+	@Override
+	public Moment now() {
+		return (this.bug == PlantedBug.NO_VALIDITY_CHECK) ? new Moment(0, 0) : Clocks.super.now();
 	}
 
 	private long monotonic() {

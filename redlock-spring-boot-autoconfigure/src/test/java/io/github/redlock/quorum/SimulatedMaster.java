@@ -143,7 +143,7 @@ final class SimulatedMaster {
 
 	private static long quarantineMicros(@Nullable PlantedBug bug) {
 		Duration longest = Simulation.MAX_LEASE;
-		long honest = longest.plus(longest.minus(QuorumSettings.validityOf(longest))).toMillis() * 1000;
+		long honest = longest.plus(longest.minus(QuorumSettings.withoutDrift(longest))).toMillis() * 1000;
 		if (bug == PlantedBug.NO_QUARANTINE) {
 			return 0;
 		}
@@ -470,7 +470,7 @@ final class SimulatedMaster {
 	}
 
 	boolean release(LockRequest request, int unanswered, boolean waiting) {
-		this.released.put(request.owner(), this.world.now() + QuorumSettings.validityOf(request.lease()).toNanos());
+		this.released.put(request.owner(), this.world.now() + QuorumSettings.withoutDrift(request.lease()).toNanos());
 		if (this.bug == PlantedBug.RELEASE_WITHOUT_EFFECT) {
 			return true;
 		}

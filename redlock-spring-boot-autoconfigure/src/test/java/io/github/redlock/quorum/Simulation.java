@@ -196,14 +196,6 @@ final class Simulation {
 	}
 
 	/**
-	 * Return a number that identifies the sequence of events of this run.
-	 * @return a hash of the times of all events
-	 */
-	long trace() {
-		return this.world.trace();
-	}
-
-	/**
 	 * The kinds of schedules.
 	 */
 	enum Setting {

@@ -136,10 +136,7 @@ class SimulationTests {
 	@ParameterizedTest
 	@EnumSource(Setting.class)
 	void replaysExactly(Setting setting) {
-		Simulation first = new Simulation(7, setting, null);
-		Simulation second = new Simulation(7, setting, null);
-		assertThat(first.run()).isEqualTo(second.run());
-		assertThat(first.trace()).isEqualTo(second.trace());
+		assertThat(new Simulation(7, setting, null).run()).isEqualTo(new Simulation(7, setting, null).run());
 	}
 
 	@Test
@@ -177,8 +174,8 @@ class SimulationTests {
 			.reduce(Promises.Grants.NONE, Promises.Grants::plus);
 		assertThat(taskFailures).isEmpty();
 		System.out.printf(
-				"simulation: %s, seeds %d to %d: %d leases in %d rounds, %d failed acquisitions, no violation%n",
-				setting, FIRST_SEED, end - 1, grants.leases(), grants.rounds(), grants.refusals());
+				"simulation: %s, seeds %d to %d: %d leases in %d rounds, %d failed acquisitions, no violation, trace %x%n",
+				setting, FIRST_SEED, end - 1, grants.leases(), grants.rounds(), grants.refusals(), grants.trace());
 		return grants;
 	}
 

@@ -29,9 +29,11 @@ import io.github.redlock.LockHolder;
 import io.github.redlock.RedLockClient;
 import io.github.redlock.RedLockException;
 import io.github.redlock.quorum.QuorumLocks;
+import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.LockScan;
 import io.github.redlock.quorum.master.MasterStatus;
 import io.github.redlock.quorum.master.MasterStatus.Condition;
+import io.github.redlock.quorum.master.Masters;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
@@ -52,6 +54,8 @@ class ConsoleState {
 	private static final int MAX_LOCKS = 500;
 
 	private final QuorumLocks locks;
+
+	private final List<LockNode> nodes;
 
 	private final RedLockClient client;
 
@@ -75,8 +79,9 @@ class ConsoleState {
 	// guarded by this
 	private @Nullable String problem;
 
-	ConsoleState(QuorumLocks locks, RedLockClient client, Timeline timeline) {
+	ConsoleState(QuorumLocks locks, Masters masters, RedLockClient client, Timeline timeline) {
 		this.locks = locks;
+		this.nodes = masters.nodes();
 		this.client = client;
 		this.timeline = timeline;
 	}
@@ -121,9 +126,11 @@ class ConsoleState {
 			this.scannedMaster = voting.name();
 			this.cursor = LockScan.START;
 		}
+		LockNode node = this.nodes.get(masters.indexOf(voting));
 		try {
 			do {
-				LockScan scan = this.locks.scan(voting.name(), this.cursor)
+				LockScan scan = node.scan(this.cursor)
+					.toCompletableFuture()
 					.get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
 				scan.locks()
 					.forEach((lock) -> this.found.put(lock.key(), new Found(lock, this.pass, System.nanoTime())));

@@ -19,6 +19,7 @@ package io.github.redlock.console;
 import io.github.redlock.RedLockClient;
 import io.github.redlock.autoconfigure.RedLockAutoConfiguration;
 import io.github.redlock.quorum.QuorumLocks;
+import io.github.redlock.quorum.master.Masters;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
@@ -36,7 +37,7 @@ import org.springframework.context.annotation.Bean;
  * @since 0.1.0
  */
 @AutoConfiguration(after = RedLockAutoConfiguration.class)
-@ConditionalOnBean(QuorumLocks.class)
+@ConditionalOnBean({ QuorumLocks.class, Masters.class })
 @ConditionalOnMissingBean(RedLockConsoleEndpoint.class)
 @ConditionalOnAvailableEndpoint(endpoint = RedLockConsoleEndpoint.class)
 public final class RedLockConsoleAutoConfiguration {
@@ -47,9 +48,10 @@ public final class RedLockConsoleAutoConfiguration {
 	}
 
 	@Bean
-	RedLockConsoleEndpoint redLockConsoleEndpoint(QuorumLocks locks, RedLockClient client, Timeline timeline,
-			ObjectProvider<PathMappedEndpoints> paths, ObjectProvider<EndpointAccessResolver> access) {
-		return new RedLockConsoleEndpoint(new ConsoleState(locks, client, timeline), paths, access);
+	RedLockConsoleEndpoint redLockConsoleEndpoint(QuorumLocks locks, Masters masters, RedLockClient client,
+			Timeline timeline, ObjectProvider<PathMappedEndpoints> paths,
+			ObjectProvider<EndpointAccessResolver> access) {
+		return new RedLockConsoleEndpoint(new ConsoleState(locks, masters, client, timeline), paths, access);
 	}
 
 }

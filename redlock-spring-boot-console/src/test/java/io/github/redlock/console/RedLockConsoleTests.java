@@ -34,6 +34,7 @@ import com.jayway.jsonpath.JsonPath;
 import io.github.redlock.Lease;
 import io.github.redlock.RedLockClient;
 import io.github.redlock.quorum.QuorumLocks;
+import io.github.redlock.quorum.master.Masters;
 import io.github.redlock.test.EmbeddedRedLock;
 import io.github.redlock.test.RedisMaster;
 import io.github.redlock.test.RedisMasters;
@@ -134,7 +135,7 @@ class RedLockConsoleTests {
 	void queriesTheMastersAtMostEveryTwoSeconds() throws Exception {
 		start(EXPOSED, "redlock.node-timeout=1s");
 		ConsoleState state = new ConsoleState(this.context.getBean(QuorumLocks.class),
-				this.context.getBean(RedLockClient.class), new Timeline());
+				this.context.getBean(Masters.class), this.context.getBean(RedLockClient.class), new Timeline());
 		try (Lease lease = this.context.getBean(RedLockClient.class).lock("first").acquire()) {
 			assertThat(state.describe(null).found()).isOne();
 			try (Lease second = this.context.getBean(RedLockClient.class).lock("second").acquire()) {
@@ -155,7 +156,7 @@ class RedLockConsoleTests {
 				addKeys(master);
 			}
 			ConsoleState state = new ConsoleState(this.context.getBean(QuorumLocks.class),
-					this.context.getBean(RedLockClient.class), new Timeline());
+					this.context.getBean(Masters.class), this.context.getBean(RedLockClient.class), new Timeline());
 			List<String> keys = IntStream.range(0, 50).mapToObj((i) -> "held:" + i).toList();
 			try (Lease lease = this.context.getBean(RedLockClient.class).lock(keys).acquire()) {
 				// with 5000 keys every two seconds, it would take 12 s

@@ -21,8 +21,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Decides how much is sent to a master at a time, since many processes may share a slow
- * one. As in the congestion control of TCP, the size of a message grows with each answer,
- * and is halved when an answer is late.
+ * one. As in the congestion control of TCP, the size of a message grows linearly, and is
+ * halved when an answer is late.
  */
 final class CongestionControl {
 

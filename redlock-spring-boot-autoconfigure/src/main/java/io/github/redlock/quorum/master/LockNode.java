@@ -42,6 +42,9 @@ public interface LockNode {
 	/** Stands for no particular process when subscribing. */
 	String ALL_RELEASES = "";
 
+	/** So many unanswered requests that a release always leaves a tombstone. */
+	int ALWAYS_TOMBSTONE = Integer.MAX_VALUE;
+
 	/**
 	 * Return the name of this master for messages.
 	 * @return the name, without any secret

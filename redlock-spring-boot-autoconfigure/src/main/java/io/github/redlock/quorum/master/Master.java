@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One master as this process knows it. After several requests in a row without an answer,
- * it is suspended until it answers again: it gets no acquisitions or renewals, so that
- * none pile up.
+ * it is suspended until it answers again: it takes no part in rounds or renewals, so that
+ * no requests pile up.
  * <p>
  * The callback of a request runs later on the event loop, with the answer or after a
  * timeout of the {@link MasterChannel}. If the answer is late, it runs a second time. A
@@ -144,7 +144,7 @@ public final class Master implements MasterChannel.Listener {
 	 * would count at the next renewal, but may have lost a grant to another owner.
 	 */
 	public void repair(LockRequest request, long token, Consumer<AcquireReply> callback) {
-		LockRequest again = new LockRequest(request.keys(), request.owner(), request.lease(), 0, 0);
+		LockRequest again = request.withTicket(0).withTokens(0);
 		this.channel.sendUrgent(request, () -> this.node.acquire(withClockMargin(again), token), vote(callback));
 	}
 
@@ -193,7 +193,7 @@ public final class Master implements MasterChannel.Listener {
 	}
 
 	/**
-	 * Release a lock with the next {@link #maintain()}, and retry until it is confirmed.
+	 * Add a lock to the {@link PendingReleases}, which {@link #maintain()} retries.
 	 * @param request the request, with the longest lease that a renewal may have had
 	 */
 	public void releaseLater(LockRequest request) {
@@ -203,10 +203,6 @@ public final class Master implements MasterChannel.Listener {
 
 	public void breakLock(String key, Consumer<@Nullable Boolean> callback) {
 		sendUrgent(() -> this.node.breakLock(key), callback);
-	}
-
-	public CompletionStage<LockScan> scan(String cursor) {
-		return this.node.scan(cursor);
 	}
 
 	/**

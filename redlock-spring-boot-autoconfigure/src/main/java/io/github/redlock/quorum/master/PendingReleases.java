@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingReleases {
 
+	/** Further locks are left to expire. */
 	private static final int MAX_RELEASES = 10_000;
 
 	/** Limits how long the retries delay a renewal. */
@@ -89,9 +90,8 @@ final class PendingReleases {
 		List.copyOf(this.releases.values()).forEach(this::send);
 	}
 
-	// with so many unanswered requests that the release always leaves a tombstone
 	private void send(LockRequest request) {
-		this.channel.sendUrgent(request, () -> this.node.release(request, Integer.MAX_VALUE, false),
+		this.channel.sendUrgent(request, () -> this.node.release(request, LockNode.ALWAYS_TOMBSTONE, false),
 				(released, failure) -> retried(request, failure));
 		this.inFlight.add(request.owner());
 	}

@@ -20,7 +20,6 @@ import java.time.Duration;
 
 import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.Moment;
-import io.github.redlock.quorum.time.Validity;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,9 +29,10 @@ import org.jspecify.annotations.Nullable;
  * it
  * @param start when the lease begins
  * @param token the fencing token
- * @param validity how long the holder may trust the lease unless it is renewed
+ * @param validSince when the lease was last acquired or renewed
+ * @param validity for how long from then the holder may trust the lease
  */
-public record Grant(Round round, Moment start, long token, Validity validity) {
+public record Grant(Round round, Moment start, long token, Moment validSince, Duration validity) {
 
 	/** A lease is passed on only while at most a tenth of it has elapsed. */
 	private static final int ELAPSED_DIVISOR = 10;
@@ -47,8 +47,16 @@ public record Grant(Round round, Moment start, long token, Validity validity) {
 	private static final Duration MAX_BATCH_DURATION = Duration.ofMillis(100);
 
 	public static Grant first(Round won, Quorum quorum) {
-		return new Grant(won, won.start(), won.lastToken() - won.request().tokens() + 1,
-				new Validity(won.start(), quorum.validityOf(won.request().lease())));
+		return new Grant(won, won.start(), won.lastToken() - won.request().tokens() + 1, won.start(),
+				quorum.settings().validityOf(won.request().lease()));
+	}
+
+	public Grant withValidity(Moment since, Duration length) {
+		return new Grant(this.round, this.start, this.token, since, length);
+	}
+
+	public Duration remainingAt(Moment now) {
+		return this.validity.minus(this.validSince.until(now));
 	}
 
 	/**
@@ -61,13 +69,13 @@ public record Grant(Round round, Moment start, long token, Validity validity) {
 	 */
 	public @Nullable Grant next(Duration lease, Duration atLeast, Quorum quorum) {
 		Moment now = quorum.clocks().now();
-		Duration elapsed = quorum.validityOf(lease).minus(this.validity.remainingAt(now));
+		Duration elapsed = quorum.settings().validityOf(lease).minus(remainingAt(now));
 		boolean batchEnded = this.round.start().until(now).compareTo(MAX_BATCH_DURATION) >= 0;
 		boolean enough = elapsed.compareTo(Durations.divide(lease, ELAPSED_DIVISOR)) <= 0
 				&& lease.minus(elapsed).compareTo(atLeast) >= 0;
 		boolean ended = this.token == this.round.lastToken() || batchEnded || !enough || elapsed.isNegative()
 				|| !lease.equals(this.round.request().lease());
-		return ended ? null : new Grant(this.round, now, this.token + 1, this.validity);
+		return ended ? null : new Grant(this.round, now, this.token + 1, this.validSince, this.validity);
 	}
 
 }

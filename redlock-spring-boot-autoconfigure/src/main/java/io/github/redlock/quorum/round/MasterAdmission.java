@@ -116,14 +116,14 @@ final class MasterAdmission {
 	private static void admit(Quorum quorum, Map<VotingRight, NewMaster> newMasters, Duration minAge) {
 		boolean settled = newMasters.entrySet()
 			.stream()
-			.allMatch((each) -> quorum.minElapsed(each.getValue().age()).compareTo(minAge) >= 0
+			.allMatch((each) -> QuorumSettings.withoutDrift(each.getValue().age()).compareTo(minAge) >= 0
 					&& !each.getKey().clock().hasStepped());
 		if (settled) {
 			newMasters.forEach((right, reply) -> admit(quorum, right, reply, quorum.nodeTimeout()));
 		}
 	}
 
-	// retry until it is confirmed: the master grants nothing before
+	// retries sooner than the next poll would: the master grants nothing before
 	private static void admit(Quorum quorum, VotingRight right, NewMaster reply, Duration pause) {
 		right.admit(reply, (admitted) -> {
 			if (admitted == null && pause.compareTo(SETTLING) < 0) {

@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 import io.github.redlock.quorum.master.AcquireReply;
@@ -34,7 +33,6 @@ import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.master.MasterObserver;
 import io.github.redlock.quorum.master.OutageLogger;
 import io.github.redlock.quorum.time.Clocks;
-import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.SteadyClocks;
 import org.jspecify.annotations.Nullable;
@@ -44,18 +42,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param masters all configured masters
  * @param majority how many masters must agree, however many are reachable
- * @param validity returns how long the holder may trust a lease, by its own clock
  * @param settings the timeouts and the back-off
- * @param clocks the clocks of this process, whose readings never go back
+ * @param clocks the clocks of this process, whose moments never go back
  * @param loop runs the engine
  * @param limiter limits the concurrent rounds
  * @param acquisitionLogger logs failures of acquisitions
  * @param renewalLogger logs those of renewals, which may work while acquisitions do not
  * @param releaseLogger logs those of releases, which are the least urgent
  */
-public record Quorum(List<Master> masters, int majority, UnaryOperator<Duration> validity, QuorumSettings settings,
-		SteadyClocks clocks, EventLoop loop, RoundLimiter limiter, OutageLogger acquisitionLogger,
-		OutageLogger renewalLogger, OutageLogger releaseLogger) {
+public record Quorum(List<Master> masters, int majority, QuorumSettings settings, SteadyClocks clocks, EventLoop loop,
+		RoundLimiter limiter, OutageLogger acquisitionLogger, OutageLogger renewalLogger, OutageLogger releaseLogger) {
 
 	/**
 	 * Create a quorum.
@@ -73,9 +69,8 @@ public record Quorum(List<Master> masters, int majority, UnaryOperator<Duration>
 					() -> limiter.waiting() > 0))
 			.toList();
 		String until = "the quorum recovers";
-		Quorum quorum = new Quorum(masters, QuorumSettings.majorityOf(nodes.size()), QuorumSettings::validityOf,
-				settings, new SteadyClocks(clocks), loop, limiter,
-				new OutageLogger(clocks, Level.INFO, until, "The quorum has recovered"),
+		Quorum quorum = new Quorum(masters, QuorumSettings.majorityOf(nodes.size()), settings, new SteadyClocks(clocks),
+				loop, limiter, new OutageLogger(clocks, Level.INFO, until, "The quorum has recovered"),
 				new OutageLogger(clocks, Level.INFO, until, "Locks are renewed again"),
 				new OutageLogger(clocks, Level.DEBUG, until, "Locks are released again"));
 		nodes.forEach((node) -> node.setAgreedTime(quorum::agreedTime));
@@ -98,23 +93,6 @@ public record Quorum(List<Master> masters, int majority, UnaryOperator<Duration>
 				callback.accept(replies);
 			}
 		}));
-	}
-
-	/**
-	 * Return how long the holder may trust a lease. This is limited by the maximum lease,
-	 * after which masters that have lost their data vote again.
-	 * @return the validity; not positive if nothing is left
-	 */
-	public Duration validityOf(Duration lease) {
-		return minElapsed(Durations.min(lease, this.settings.maxLease()));
-	}
-
-	/**
-	 * Return the minimum time that has elapsed by the clock of this process.
-	 * @return the time less the possible drift
-	 */
-	public Duration minElapsed(Duration measured) {
-		return this.validity.apply(measured);
 	}
 
 	/**

@@ -39,11 +39,20 @@ public record QuorumSettings(Duration nodeTimeout, Duration retryMinDelay, Durat
 	private static final int MAX_DOUBLINGS = 16;
 
 	/**
-	 * Return how long the holder may trust a lease, by its own clock.
-	 * @return the lease less 1 % and 2 ms; not positive if nothing is left
+	 * Return the least time that passes by one clock while another one measures a time.
+	 * @return the time less 1 % and 2 ms; not positive if nothing is left
 	 */
-	public static Duration validityOf(Duration lease) {
-		return lease.minus(Durations.divide(lease, DRIFT_DIVISOR)).minus(CLOCK_DRIFT);
+	public static Duration withoutDrift(Duration time) {
+		return time.minus(Durations.divide(time, DRIFT_DIVISOR)).minus(CLOCK_DRIFT);
+	}
+
+	/**
+	 * Return how long the holder may trust a lease, by its own clock. The maximum lease
+	 * limits this, since masters that have lost their data vote again after it.
+	 * @return the validity; not positive if nothing is left
+	 */
+	public Duration validityOf(Duration lease) {
+		return withoutDrift(Durations.min(lease, this.maxLease));
 	}
 
 	public static int majorityOf(int masters) {

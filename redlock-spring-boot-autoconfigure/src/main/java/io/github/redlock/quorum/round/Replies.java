@@ -123,11 +123,8 @@ public final class Replies {
 		return !isMajority(granted() + missing()) && (isMajority(votes()) || !isMajority(votes() + missing()));
 	}
 
-	/**
-	 * Return whether a majority has voted, but the missing replies decide the round.
-	 */
-	boolean dependsOnMissingReplies() {
-		return isMajority(votes()) && !isWon() && !isLost();
+	boolean hasMajorityVoted() {
+		return isMajority(votes());
 	}
 
 	private boolean isMajority(int masters) {

@@ -27,6 +27,7 @@ import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.NotAsked;
 import io.github.redlock.quorum.master.AcquireReply.Unknown;
 import io.github.redlock.quorum.master.AcquireReply.Unreplicated;
+import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.master.MasterStatus.Condition;
@@ -137,7 +138,7 @@ public final class Round {
 		else if (this.replies.isLost()) {
 			decide(this.replies.lossReason());
 		}
-		else if (this.replies.dependsOnMissingReplies()) {
+		else if (this.replies.hasMajorityVoted()) {
 			Timer.Cancellable timeout = this.quorum.loop().schedule(() -> {
 				if (isVoting()) {
 					decide(Verdict.SPLIT);
@@ -180,7 +181,7 @@ public final class Round {
 	}
 
 	private void confirmed(boolean agreed) {
-		boolean valid = this.quorum.validityOf(this.request.lease()).compareTo(age()) > 0;
+		boolean valid = this.quorum.settings().validityOf(this.request.lease()).compareTo(age()) > 0;
 		Verdict inTime = agreed ? Verdict.WON : Verdict.UNCONFIRMED;
 		decide(valid ? inTime : Verdict.TOO_LATE);
 	}
@@ -199,9 +200,9 @@ public final class Round {
 	}
 
 	/**
-	 * End this round as lost if it is undecided, and release the granted locks.
+	 * End this round as lost, and release the granted locks, unless it has a verdict.
 	 */
-	public void abandon() {
+	public void abandonIfUndecided() {
 		decide(Verdict.NO_QUORUM);
 	}
 
@@ -224,8 +225,8 @@ public final class Round {
 				answer.accept(null);
 				return;
 			}
-			// always a tombstone after a repair: the lock may be from another request
-			int unanswered = (this.unanswered[index] > 0 && this.repaired.get(index)) ? Integer.MAX_VALUE
+			// after a repair, a lock does not show which of the requests has arrived
+			int unanswered = (this.unanswered[index] > 0 && this.repaired.get(index)) ? LockNode.ALWAYS_TOMBSTONE
 					: this.unanswered[index];
 			master.release(this.request, unanswered, stayQueued, (held) -> {
 				released(master, held);

@@ -72,7 +72,7 @@ class RoundTests {
 		Round round = round(this.quorum, REQUEST);
 		CompletableFuture<Verdict> verdict = this.loop.submit(() -> {
 			CompletableFuture<Verdict> begun = round.begin();
-			round.abandon();
+			round.abandonIfUndecided();
 			return begun;
 		});
 		assertThat(verdict).isCompletedWithValue(Verdict.NO_QUORUM);
