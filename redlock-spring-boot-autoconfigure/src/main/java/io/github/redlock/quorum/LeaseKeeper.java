@@ -60,6 +60,8 @@ final class LeaseKeeper {
 
 	private Timer.Cancellable nextRenewal = Timer.Cancellable.NONE;
 
+	private boolean renewalRequested;
+
 	/** The number of renewals in a row that have failed. */
 	private int failures;
 
@@ -88,7 +90,8 @@ final class LeaseKeeper {
 	private void beginRenewals() {
 		if (this.nextRenewal == Timer.Cancellable.NONE) {
 			Duration age = this.lease.grant().validSince().until(this.quorum.clocks().now());
-			scheduleRenewal(interval().minus(age));
+			// the masters may have missed a manual renewal for a longer atLeast
+			scheduleRenewal(this.renewalRequested ? Duration.ZERO : interval().minus(age));
 		}
 	}
 
@@ -124,6 +127,7 @@ final class LeaseKeeper {
 			return CompletableFuture.completedFuture(false);
 		}
 		QuorumCall call = new QuorumCall(this.quorum, (master, answer) -> master.extend(request, answer));
+		this.renewalRequested = true;
 		// late confirmations count, too: the validity starts with the request
 		call.agreed().thenRun(() -> this.lease.extendValidity(asked, request.lease()));
 		call.agreed().thenAcceptBoth(call.allAnswered(), (agreed, all) -> call.refusals().forEach(this::repair));

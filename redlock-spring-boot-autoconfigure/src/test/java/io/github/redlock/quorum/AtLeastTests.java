@@ -87,6 +87,18 @@ class AtLeastTests {
 		assertThat(this.world.holder("a")).isNull();
 	}
 
+	@Test
+	void holdsAShortLeaseForANewMinimumThatTheMastersHaveMissed() {
+		Lease lease = this.client.lock("a").lease(Duration.ofSeconds(1)).renew(false).acquire();
+		this.world.loseRenewals(true);
+		assertThatExceptionOfType(QuorumUnavailableException.class)
+			.isThrownBy(() -> lease.holdBetween(AT_LEAST, AT_LEAST.multipliedBy(2)));
+		this.world.loseRenewals(false);
+		lease.close();
+		this.world.run(AT_LEAST.minus(SOON));
+		assertThat(this.world.holder("a")).isNotNull();
+	}
+
 	@ParameterizedTest
 	@ValueSource(ints = { 1, 2, 3, 4, 5, 6 })
 	void newMinimumCanEqualTheMaximumWhileTimePasses(int read) {

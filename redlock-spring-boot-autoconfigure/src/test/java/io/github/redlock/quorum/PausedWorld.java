@@ -70,6 +70,8 @@ final class PausedWorld implements InvocationHandler, Clocks {
 
 	private Duration renewalDelay = Duration.ZERO;
 
+	private boolean losesRenewals;
+
 	private int requests;
 
 	private long reads;
@@ -121,6 +123,10 @@ final class PausedWorld implements InvocationHandler, Clocks {
 
 	void delayConfirmationOfRenewals(Duration delay) {
 		this.renewalDelay = delay;
+	}
+
+	void loseRenewals(boolean lost) {
+		this.losesRenewals = lost;
 	}
 
 	void addListener(RedLockListener listener) {
@@ -208,7 +214,8 @@ final class PausedWorld implements InvocationHandler, Clocks {
 			case "inspect" -> acquire(new LockRequest(List.of("nothing"), "", Duration.ZERO), 0);
 			case "confirm" ->
 				CompletableFuture.completedStage(this.table.confirm((LockRequest) arguments[0], (Long) arguments[1]));
-			case "extend" -> extend((LockRequest) arguments[0]);
+			case "extend" -> this.losesRenewals ? CompletableFuture.failedStage(new IllegalStateException("lost"))
+					: extend((LockRequest) arguments[0]);
 			case "release" -> CompletableFuture.completedStage(
 					this.table.release((LockRequest) arguments[0], (Integer) arguments[1], (Boolean) arguments[2]));
 			case "breakLock" -> CompletableFuture.completedStage(this.table.breakLock((String) arguments[0]));
