@@ -114,9 +114,8 @@ class TlsTests {
 				RedisMaster master = each.get(0);
 				assertThat(MasterProbe.of(master)
 					.command("CONFIG", "SET", "tls-cert-file", this.server.certificate().toString())).contains("OK");
-				MasterProbe.of(master).command("CLIENT", "KILL", "TYPE", "normal");
+				assertThat(MasterProbe.of(master).command("CLIENT", "KILL", "TYPE", "normal")).matches(":[1-9]\\d*");
 			}
-			await().atMost(Duration.ofSeconds(40)).until(() -> !conditions(application).contains(Condition.UP));
 			await().atMost(Duration.ofSeconds(40))
 				.untilAsserted(() -> assertThat(conditions(application)).containsOnly(Condition.UP));
 		}
