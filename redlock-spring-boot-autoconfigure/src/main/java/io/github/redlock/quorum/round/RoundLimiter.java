@@ -17,8 +17,9 @@
 package io.github.redlock.quorum.round;
 
 import java.time.Duration;
-import java.util.PriorityQueue;
-import java.util.Queue;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -52,8 +53,11 @@ public final class RoundLimiter {
 
 	private final EventLoop loop;
 
-	private final Queue<WaitingRound> waiting = new PriorityQueue<>(
-			(one, other) -> Long.signum(one.since - other.since));
+	/** Unlike a heap, a tree touches few elements if most rounds arrive in order. */
+	private final NavigableSet<WaitingRound> waiting = new TreeSet<>(
+			(one, other) -> Long.signum((one.since != other.since) ? one.since - other.since : one.id - other.id));
+
+	private long nextId;
 
 	private int limit = MIN_LIMIT;
 
@@ -79,7 +83,7 @@ public final class RoundLimiter {
 			run(round);
 		}
 		else {
-			this.waiting.add(new WaitingRound(since, round, this.loop.schedule(onTimeout, timeout)));
+			this.waiting.add(new WaitingRound(since, this.nextId++, round, this.loop.schedule(onTimeout, timeout)));
 		}
 	}
 
@@ -100,7 +104,7 @@ public final class RoundLimiter {
 			this.limit = Math.min(MAX_LIMIT, this.limit + 1);
 		}
 		while (this.running < this.limit && !this.waiting.isEmpty()) {
-			WaitingRound first = this.waiting.remove();
+			WaitingRound first = Objects.requireNonNull(this.waiting.pollFirst());
 			first.timeout.cancel();
 			this.running++;
 			this.loop.execute(() -> run(first.round));
@@ -111,7 +115,8 @@ public final class RoundLimiter {
 		return this.waiting.size();
 	}
 
-	private record WaitingRound(long since, Supplier<CompletionStage<Verdict>> round, Timer.Cancellable timeout) {
+	private record WaitingRound(long since, long id, Supplier<CompletionStage<Verdict>> round,
+			Timer.Cancellable timeout) {
 
 	}
 
