@@ -55,16 +55,25 @@ final class GuardedTask {
 	GuardedTask(QuorumLocks locks, List<String> keys, LockOptions options) {
 		this.locks = locks;
 		this.options = options;
-		LeaseScope scope = this.callerScope;
-		this.missing = (scope != null) ? keys.stream().filter((key) -> !isCovered(scope, key)).toList() : keys;
+		this.missing = (this.callerScope != null) ? addCoveringLeases(this.callerScope, keys) : keys;
 	}
 
-	private boolean isCovered(LeaseScope scope, String key) {
-		Lease lease = scope.covering(key, this.locks::holds);
-		if (lease instanceof HeldLease held && !this.leases.contains(held)) {
-			this.leases.add(held);
+	/**
+	 * Add the leases of the call chain that cover some of the keys.
+	 * @return the other keys
+	 */
+	private List<String> addCoveringLeases(LeaseScope scope, List<String> keys) {
+		List<String> uncovered = new ArrayList<>();
+		for (String key : keys) {
+			Lease lease = scope.covering(key, this.locks::holds);
+			if (lease == null) {
+				uncovered.add(key);
+			}
+			else if (lease instanceof HeldLease held && !this.leases.contains(held)) {
+				this.leases.add(held);
+			}
 		}
-		return lease != null;
+		return List.copyOf(uncovered);
 	}
 
 	/**
@@ -124,7 +133,7 @@ final class GuardedTask {
 		}
 		CompletableFuture<HeldLease> acquisition = new CompletableFuture<>();
 		result.whenComplete((value, failure) -> acquisition.cancel(false));
-		// before the acquisition begins, so that the task never blocks the caller
+		// before the acquisition begins, so that the task runs on the executor
 		acquisition.thenAccept((lease) -> {
 			if (result.isDone()) {
 				lease.discard();

@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * clock matter. Masters that lack the lock receive it again.
  * <p>
  * If the lease is closed before {@link LockOptions#atLeast()} has elapsed, the lock is
- * renewed for the rest of that time.
+ * renewed for the rest of that time, even if the lease itself was not renewed. Each
+ * request, including the one that acquired the lock, already covers that time.
  */
 final class LeaseKeeper {
 
@@ -60,7 +61,8 @@ final class LeaseKeeper {
 
 	private Timer.Cancellable nextRenewal = Timer.Cancellable.NONE;
 
-	private boolean renewalRequested;
+	/** Whether the masters were ever asked to extend the lock, successfully or not. */
+	private boolean renewedBefore;
 
 	/** The number of renewals in a row that have failed. */
 	private int failures;
@@ -91,7 +93,7 @@ final class LeaseKeeper {
 		if (this.nextRenewal == Timer.Cancellable.NONE) {
 			Duration age = this.lease.grant().validSince().until(this.quorum.clocks().now());
 			// the masters may have missed a manual renewal for a longer atLeast
-			scheduleRenewal(this.renewalRequested ? Duration.ZERO : interval().minus(age));
+			scheduleRenewal(this.renewedBefore ? Duration.ZERO : interval().minus(age));
 		}
 	}
 
@@ -127,7 +129,7 @@ final class LeaseKeeper {
 			return CompletableFuture.completedFuture(false);
 		}
 		QuorumCall call = new QuorumCall(this.quorum, (master, answer) -> master.extend(request, answer));
-		this.renewalRequested = true;
+		this.renewedBefore = true;
 		// late confirmations count, too: the validity starts with the request
 		call.agreed().thenRun(() -> this.lease.extendValidity(asked, request.lease()));
 		call.agreed().thenAcceptBoth(call.allAnswered(), (agreed, all) -> call.refusals().forEach(this::repair));

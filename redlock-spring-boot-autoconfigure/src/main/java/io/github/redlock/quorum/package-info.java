@@ -57,8 +57,8 @@
  * <li>Callers run {@code QuorumRedLockClient} with its tasks, {@code QuorumLocks},
  * {@code HeldLease} and {@code LeaseNotifier}. These submit tasks to the loop.
  * <li>A timer checks whether leases have expired, even if the loop is late.
- * <li>The code of the application runs on the thread of its caller. Callbacks of futures
- * and of lost leases run on an executor.
+ * <li>A blocking call runs its task on the thread of the caller. Asynchronous tasks that
+ * need a new lease, and callbacks of futures and of lost leases, run on an executor.
  * </ul>
  * <h2>Terms</h2>
  * <dl>
