@@ -20,8 +20,6 @@ import java.io.File;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 import io.github.redlock.test.RedisMaster;
 
@@ -86,10 +84,7 @@ public enum Refusal {
 		}
 
 		private File snapshot(RedisMaster master) {
-			Matcher process = Pattern.compile("process_id:(\\d+)")
-				.matcher(MasterProbe.of(master).command("INFO", "server"));
-			assertThat(process.find()).isTrue();
-			return new File("/proc/" + process.group(1) + "/cwd/dump.rdb");
+			return new File("/proc/" + master.pid() + "/cwd/dump.rdb");
 		}
 
 	},
