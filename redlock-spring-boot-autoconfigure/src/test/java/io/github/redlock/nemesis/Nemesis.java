@@ -127,6 +127,20 @@ final class Nemesis {
 		repairUntil(Long.MAX_VALUE);
 	}
 
+	/**
+	 * Inject only bursts of callers for some time.
+	 * @param time the duration
+	 * @throws InterruptedException if the thread was interrupted
+	 */
+	void injectBursts(Duration time) throws InterruptedException {
+		long end = System.nanoTime() + time.toNanos();
+		while (System.nanoTime() < end) {
+			burst();
+			repairUntil(Long.MAX_VALUE);
+			TimeUnit.NANOSECONDS.sleep(between(1000, 2500).toNanos());
+		}
+	}
+
 	private void repairUntil(long now) {
 		while (!this.activeFaults.isEmpty() && this.activeFaults.peek().until() <= now) {
 			ActiveFault ended = this.activeFaults.remove();
@@ -153,10 +167,7 @@ final class Nemesis {
 			partition();
 		}
 		else if (kind == Kind.BURST) {
-			int client = this.random.nextInt(this.clients.size());
-			inject(kind, "client " + client, List.of(), Duration.ZERO,
-					() -> this.clients.get(client).send(NemesisClient.BURST), () -> {
-					});
+			burst();
 		}
 		else {
 			failMaster(kind, healthy.get(this.random.nextInt(healthy.size())));
@@ -281,6 +292,13 @@ final class Nemesis {
 				+ lost.stream().map((proxy) -> this.links.get(client).indexOf(proxy)).toList() + " " + state;
 		inject(Kind.PARTITION, target, List.of(), between(300, 3000), () -> set(lost, state),
 				() -> set(lost, LinkState.OPEN));
+	}
+
+	private void burst() {
+		int client = this.random.nextInt(this.clients.size());
+		inject(Kind.BURST, "client " + client, List.of(), Duration.ZERO,
+				() -> this.clients.get(client).send(NemesisClient.BURST), () -> {
+				});
 	}
 
 	private void pause() {

@@ -66,11 +66,17 @@ public final class NemesisClient {
 
 	static final String BURST = "burst";
 
+	static final String KEEP = "keep";
+
+	static final String COUNT_LOST = "count lost";
+
 	static final String READY = "ready";
 
 	static final String STOPPED = "stopped";
 
 	static final String REACHED = "reached";
+
+	static final String LOST = "lost";
 
 	static final String FAILED = "failed";
 
@@ -81,6 +87,8 @@ public final class NemesisClient {
 	private static final int BATCH = 1000;
 
 	private static final int BURST_SIZE = 5000;
+
+	private static final int KEPT_LEASES = 100;
 
 	private static final Duration MAX_LEASE = Duration.ofSeconds(2);
 
@@ -98,11 +106,15 @@ public final class NemesisClient {
 
 	private final List<Thread> workers = new ArrayList<>();
 
+	private final List<Lease> kept = new ArrayList<>();
+
 	private final AtomicLong busy = new AtomicLong();
 
 	private final AtomicLong withoutQuorum = new AtomicLong();
 
 	private final AtomicLong lost = new AtomicLong();
+
+	private final AtomicLong grantedInBursts = new AtomicLong();
 
 	private volatile boolean working;
 
@@ -145,6 +157,8 @@ public final class NemesisClient {
 				case STOP -> stop();
 				case REACH -> acquireAllKeys();
 				case BURST -> burst();
+				case KEEP -> keepLeases();
+				case COUNT_LOST -> print(LOST + " " + this.kept.stream().filter((lease) -> !lease.isValid()).count());
 				default -> throw new IOException("Unknown order " + command);
 			}
 		}
@@ -182,8 +196,8 @@ public final class NemesisClient {
 		for (Thread worker : this.workers) {
 			worker.join();
 		}
-		print("%s busy %d, without quorum %d, lost %d".formatted(STOPPED, this.busy.get(), this.withoutQuorum.get(),
-				this.lost.get()));
+		print("%s busy %d, without quorum %d, lost %d, granted in bursts %d".formatted(STOPPED, this.busy.get(),
+				this.withoutQuorum.get(), this.lost.get(), this.grantedInBursts.get()));
 	}
 
 	/**
@@ -199,9 +213,25 @@ public final class NemesisClient {
 		print(REACHED + " " + TimeUnit.NANOSECONDS.toMillis(longest));
 	}
 
+	/**
+	 * Acquire leases that are renewed until the end.
+	 */
+	private void keepLeases() {
+		for (int i = 0; i < KEPT_LEASES; i++) {
+			this.kept.add(this.redLock.lock("kept:" + this.number + ":" + i)
+				.lease(MAX_LEASE)
+				.waitFor(REACHED_WITHIN)
+				.acquire());
+		}
+		print(KEEP);
+	}
+
 	private void burst() {
 		for (int i = 0; i < BURST_SIZE; i++) {
-			this.redLock.lock("burst:" + this.number + ":" + i).acquireAsync().thenAccept(Lease::closeAsync);
+			this.redLock.lock("burst:" + this.number + ":" + i).acquireAsync().thenAccept((lease) -> {
+				this.grantedInBursts.incrementAndGet();
+				lease.closeAsync();
+			});
 		}
 	}
 

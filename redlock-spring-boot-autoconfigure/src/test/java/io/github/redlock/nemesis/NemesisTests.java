@@ -160,6 +160,26 @@ class NemesisTests {
 		assertThat(nemesis.faults()).hasSizeGreaterThanOrEqualTo((int) DURATION.toSeconds() / 3);
 	}
 
+	// among other faults, a lost lease would not show what has caused the loss
+	@Test
+	void burstsCostNoLeaseEvenIfAMinorityHangs() throws Exception {
+		Nemesis nemesis = new Nemesis(this.masters, this.clocks, this.links, this.clients, SEED);
+		await().atMost(Duration.ofSeconds(60)).until(() -> nemesis.voting().size() == MASTERS);
+		answers(NemesisClient.KEEP, NemesisClient.KEEP);
+		this.clients.forEach((client) -> client.send(NemesisClient.WORK));
+		nemesis.injectBursts(DURATION.dividedBy(2));
+		this.masters.subList(0, MASTERS / 2).forEach(RedisMaster::hang);
+		nemesis.injectBursts(DURATION.dividedBy(2));
+		List<String> ends = answers(NemesisClient.STOP, NemesisClient.STOPPED);
+		List<String> lost = answers(NemesisClient.COUNT_LOST, NemesisClient.LOST);
+		History history = history();
+		System.out.printf("nemesis: %d s: %d leases, %d bursts; clients %s; renewed leases lost: %s%n",
+				DURATION.toSeconds(), history.leases(), nemesis.faults().size(), ends, lost);
+		assertThat(lost).containsOnly("0");
+		assertThat(history.check()).isEmpty();
+		assertThat(this.clients).allSatisfy((client) -> assertThat(client.failures()).isEmpty());
+	}
+
 	private List<String> answers(String command, String answer) throws InterruptedException {
 		this.clients.forEach((client) -> client.send(command));
 		List<String> answers = new ArrayList<>();
