@@ -19,20 +19,30 @@ package io.github.redlock.benchmarks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
 
 import io.github.redlock.Lease;
 import io.github.redlock.RedLockClient;
 import io.github.redlock.test.RedisMasters;
 
 /**
- * Measures the throughput of one process with an increasing number of callers, each of
- * which acquires and releases a lock with a unique key. Also measures the processor time
- * of a master for a lock and its release, and counts how many leases the process loses
- * that it renews at the same time.
+ * Measures the throughput of one process with different numbers of callers, each of which
+ * acquires and releases locks with unique keys. Also measures the processor time of a
+ * master for a lock and its release, and counts how many leases the process loses that it
+ * renews at the same time.
+ * <p>
+ * The numbers of callers take turns in several passes, since the speed of a machine may
+ * change from minute to minute. A first pass warms the JVM up. Each lock has a new key.
+ * With the system property {@code reuseKeys}, each caller keeps its key instead, so that
+ * more callers also mean more keys.
  */
 public final class LoadBenchmark {
 
@@ -40,46 +50,67 @@ public final class LoadBenchmark {
 
 	private static final int RENEWED = 100;
 
-	private static final int[] CALLERS = { 16, 300, 1000, 2000, 5000, 20000 };
+	private static final Duration LEASE = Duration.ofSeconds(10);
+
+	private static final boolean REUSE_KEYS = Boolean.getBoolean("reuseKeys");
+
+	private static final List<Integer> CALLERS = List.of(300, 1000, 2000, 5000, 20000);
 
 	private LoadBenchmark() {
 	}
 
 	/**
 	 * Run the benchmark and print the results.
-	 * @param args the seconds for each number of callers, 15 by default, and these
-	 * numbers
+	 * @param args the seconds of each turn, 10 by default, the number of passes, 5 by
+	 * default, and the numbers of callers
 	 * @throws Exception if it cannot be run
 	 */
 	public static void main(String[] args) throws Exception {
-		int seconds = (args.length > 0) ? Integer.parseInt(args[0]) : 15;
-		int[] callers = (args.length > 1) ? Arrays.stream(args).skip(1).mapToInt(Integer::parseInt).toArray() : CALLERS;
+		int seconds = (args.length > 0) ? Integer.parseInt(args[0]) : 10;
+		int passes = (args.length > 1) ? Integer.parseInt(args[1]) : 5;
+		List<Integer> callers = (args.length > 2) ? Arrays.stream(args).skip(2).map(Integer::valueOf).toList()
+				: CALLERS;
+		Map<Integer, List<Turn>> turns = new TreeMap<>();
 		try (RedisMasters masters = RedisMasters.start(MASTERS); RedLockPeer peer = new RedLockPeer(masters)) {
-			new Load(peer.client(), 300).run(10);
-			for (int count : callers) {
-				measure(masters, count, seconds);
+			List<Integer> order = new ArrayList<>(callers);
+			for (int pass = 0; pass <= passes; pass++) {
+				for (int count : order) {
+					Turn turn = new Load(peer.client()).run(count, seconds);
+					System.out.printf("%-8s %,6d callers: %s%n", (pass == 0) ? "warm-up" : "pass " + pass, count, turn);
+					if (pass > 0) {
+						turns.computeIfAbsent(count, (absent) -> new ArrayList<>()).add(turn);
+					}
+				}
+				Collections.reverse(order);
 			}
 		}
+		double best = turns.values().stream().map(Turn::summary).mapToDouble(Turn::perSecond).max().orElseThrow();
+		turns.forEach((count, all) -> System.out.printf("all      %,6d callers: %s; %.0f %% of the best%n", count,
+				Turn.summary(all), 100 * Turn.summary(all).perSecond() / best));
 	}
 
-	private static void measure(RedisMasters masters, int callers, int seconds) throws Exception {
-		try (RedLockPeer peer = new RedLockPeer(masters)) {
-			AtomicInteger lost = new AtomicInteger();
-			List<Lease> renewed = new ArrayList<>();
-			for (int i = 0; i < RENEWED; i++) {
-				Lease lease = peer.client().lock("renewed:" + i).lease(Duration.ofSeconds(10)).acquire();
-				lease.onLost(lost::incrementAndGet);
-				renewed.add(lease);
-			}
-			Load load = new Load(peer.client(), callers);
-			double before = ProcessorTimeComparison.microsOfMasters();
-			double perSecond = load.run(seconds);
-			double perLock = (ProcessorTimeComparison.microsOfMasters() - before) / MASTERS / load.locks.sum();
-			System.out.printf(
-					"%,6d callers: %,7.0f locks a second, %.1f us of each master for a lock, %d failures, %d of %d renewed leases lost%n",
-					callers, perSecond, perLock, load.failures.sum(), lost.get(), RENEWED);
-			renewed.forEach(Lease::close);
+	/**
+	 * The results for a number of callers.
+	 *
+	 * @param perSecond the locks per second
+	 * @param masterMicros the processor time of each master for a lock and its release
+	 * @param failures how many calls failed
+	 * @param lost how many of the renewed leases were lost
+	 */
+	private record Turn(double perSecond, double masterMicros, long failures, long lost) {
+
+		static Turn summary(List<Turn> turns) {
+			return new Turn(ObservationOverhead.median(turns.stream().map(Turn::perSecond).toList()),
+					ObservationOverhead.median(turns.stream().map(Turn::masterMicros).toList()),
+					turns.stream().mapToLong(Turn::failures).sum(), turns.stream().mapToLong(Turn::lost).sum());
 		}
+
+		@Override
+		public String toString() {
+			return "%,7.0f locks a second, %.1f us of each master for a lock, %d failures, %d renewed leases lost"
+				.formatted(this.perSecond, this.masterMicros, this.failures, this.lost);
+		}
+
 	}
 
 	/**
@@ -88,54 +119,61 @@ public final class LoadBenchmark {
 	 */
 	private static final class Load {
 
-		private final RedLockClient client;
+		private static final AtomicLong keys = new AtomicLong();
 
-		private final int callers;
+		private final RedLockClient client;
 
 		private final LongAdder locks = new LongAdder();
 
 		private final LongAdder failures = new LongAdder();
 
-		private final AtomicInteger active = new AtomicInteger();
+		private final Semaphore finished = new Semaphore(0);
 
 		private volatile boolean stopped;
 
-		private Load(RedLockClient client, int callers) {
+		private Load(RedLockClient client) {
 			this.client = client;
-			this.callers = callers;
 		}
 
-		private double run(int seconds) throws InterruptedException {
+		private Turn run(int callers, int seconds) throws InterruptedException {
+			List<Lease> renewed = IntStream.range(0, RENEWED)
+				.mapToObj((i) -> lock("renewed:" + keys.incrementAndGet()).acquire())
+				.toList();
+			double masterMicros = ProcessorTimeComparison.microsOfMasters();
 			long start = System.nanoTime();
-			for (int i = 0; i < this.callers; i++) {
-				this.active.incrementAndGet();
-				next("unique:" + i);
+			for (int i = 0; i < callers; i++) {
+				next(i);
 			}
 			TimeUnit.SECONDS.sleep(seconds);
-			double elapsed = (System.nanoTime() - start) / 1e9;
-			double perSecond = this.locks.sum() / elapsed;
+			double perSecond = this.locks.sum() / ((System.nanoTime() - start) / 1e9);
 			this.stopped = true;
-			while (this.active.get() > 0) {
-				Thread.sleep(10);
-			}
-			return perSecond;
+			this.finished.acquire(callers);
+			masterMicros = (ProcessorTimeComparison.microsOfMasters() - masterMicros) / MASTERS / this.locks.sum();
+			long lost = renewed.stream().filter((lease) -> !lease.isValid()).count();
+			renewed.forEach(Lease::close);
+			return new Turn(perSecond, masterMicros, this.failures.sum(), lost);
 		}
 
-		private void next(String key) {
+		private RedLockClient.LockSpec lock(String key) {
+			return this.client.lock(key).lease(LEASE);
+		}
+
+		private void next(int caller) {
 			if (this.stopped) {
-				this.active.decrementAndGet();
+				this.finished.release();
 				return;
 			}
-			this.client.lock(key).lease(Duration.ofSeconds(10)).acquireAsync().whenComplete((lease, failure) -> {
-				if (failure != null) {
-					this.failures.increment();
-					next(key);
-				}
-				else {
-					this.locks.increment();
-					lease.closeAsync().whenComplete((closed, impossible) -> next(key));
-				}
-			});
+			lock("unique:" + (REUSE_KEYS ? caller : keys.incrementAndGet())).acquireAsync()
+				.whenComplete((lease, failure) -> {
+					if (failure != null) {
+						this.failures.increment();
+						next(caller);
+					}
+					else {
+						this.locks.increment();
+						lease.closeAsync().whenComplete((closed, impossible) -> next(caller));
+					}
+				});
 		}
 
 	}

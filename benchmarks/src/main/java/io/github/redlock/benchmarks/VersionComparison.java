@@ -23,49 +23,53 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Scanner;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
+import java.util.function.ToDoubleFunction;
 
-import io.github.redlock.RedLockClient;
-import io.github.redlock.test.RedisMasters;
+import io.github.redlock.benchmarks.AcquireReleaseBenchmark.OneCaller;
 
 /**
- * Compares this version of the library with an earlier one. Each runs in its own JVM with
- * its own masters. They take turns of half a second, and alternate which comes first, so
- * that both see the same machine, whose speed may change from minute to minute. Several
- * forks are needed, since each JVM compiles the same code a little differently.
+ * Compares this version of the library with an earlier one, and both with a baseline of
+ * {@link AcquireReleaseBenchmark}. Each runs in its own JVM with its own masters. They
+ * take turns of half a second, so that all see the same machine, whose speed may change
+ * from minute to minute. Several forks are needed, since each JVM compiles the same code
+ * a little differently.
  */
 public final class VersionComparison {
 
 	private static final Duration TURN = Duration.ofMillis(500);
 
 	/**
-	 * The number of turns of each version before the measurement. With one caller, the
+	 * The number of turns of each contestant before the measurement. With one caller, the
 	 * compiler is busy for about as long.
 	 */
 	private static final int WARM_UP_TURNS = 80;
 
-	/** The number of turns of each version that are measured. */
+	/** The number of measured turns of each contestant, for each number of callers. */
 	private static final int TURNS = 30;
 
-	private static final Duration LEASE = Duration.ofSeconds(10);
-
-	/** How many keys each caller uses, one after the other. */
-	private static final int KEYS = 1024;
+	/** As in {@link AcquireReleaseBenchmark}, whose earlier versions do not tell. */
+	private static final int MASTERS = 5;
 
 	private VersionComparison() {
 	}
 
 	/**
 	 * Run the comparison and print it.
-	 * @param args the {@code benchmarks.jar} of the earlier version, the number of forks
-	 * of each version, and the numbers of callers
+	 * @param args the {@code benchmarks.jar} of the earlier version, the baseline, the
+	 * number of forks, and the numbers of callers; the baseline {@code redisson} is the
+	 * only one for several callers
 	 * @throws Exception if it cannot be run
 	 */
 	public static void main(String[] args) throws Exception {
@@ -73,105 +77,157 @@ public final class VersionComparison {
 			work(args[0]);
 			return;
 		}
-		for (int i = 2; i < args.length; i++) {
-			compare(args[0], Integer.parseInt(args[1]), Integer.parseInt(args[i]));
-		}
-	}
-
-	private static void compare(String earlierJar, int forks, int callers) throws IOException {
-		String classPath = System.getProperty("java.class.path");
-		List<Double> ratios = new ArrayList<>();
-		for (int fork = 0; fork < forks; fork++) {
-			List<Double> before = new ArrayList<>();
-			List<Double> now = new ArrayList<>();
-			try (Version earlier = new Version(earlierJar + File.pathSeparator + classPath);
-					Version current = new Version(classPath)) {
-				for (int turn = -WARM_UP_TURNS; turn < TURNS; turn++) {
-					boolean earlierFirst = (turn % 2 == 0);
-					double first = (earlierFirst ? earlier : current).takeTurn(callers);
-					double second = (earlierFirst ? current : earlier).takeTurn(callers);
-					if (turn >= 0) {
-						before.add(earlierFirst ? first : second);
-						now.add(earlierFirst ? second : first);
-					}
-				}
+		List<Integer> callers = Arrays.stream(args).skip(3).map(Integer::valueOf).toList();
+		Map<Integer, List<Result>> results = new TreeMap<>();
+		for (int fork = 1; fork <= Integer.parseInt(args[2]); fork++) {
+			for (Result result : compare(args[0], args[1], callers)) {
+				results.computeIfAbsent(result.callers(), (absent) -> new ArrayList<>()).add(result);
+				System.out.printf("fork %d, %d callers: %s; earlier %s; %s %s%n", fork, result.callers(), result.now(),
+						result.earlier(), args[1], result.baseline());
 			}
-			double locksNow = ObservationOverhead.median(now);
-			double locksBefore = ObservationOverhead.median(before);
-			ratios.add(locksNow / locksBefore);
-			System.out.printf("%4d callers: %,7.0f locks a second, earlier %,7.0f: %.2f times%n", callers, locksNow,
-					locksBefore, locksNow / locksBefore);
 		}
-		System.out.printf("%4d callers: %.2f times the locks of the earlier version (median of %d forks)%n", callers,
-				ObservationOverhead.median(ratios), forks);
+		results.forEach((count, forks) -> printMedians(count, forks, args[1]));
 	}
 
-	// reads the number of callers for each turn, and replies with the locks per second
-	private static void work(String nodes) throws Exception {
+	private static void printMedians(int callers, List<Result> forks, String baseline) {
+		System.out.printf(
+				"%d callers: %.2f times the locks of the earlier version, for %.2f times a master's time each%n",
+				callers, median(forks, (fork) -> fork.now().perSecond() / fork.earlier().perSecond()),
+				median(forks, (fork) -> fork.now().masterMicros() / fork.earlier().masterMicros()));
+		System.out.printf("%d callers: %.2f times the locks of %s; earlier %.2f times%n", callers,
+				median(forks, (fork) -> fork.now().perSecond() / fork.baseline().perSecond()), baseline,
+				median(forks, (fork) -> fork.earlier().perSecond() / fork.baseline().perSecond()));
+	}
+
+	private static double median(List<Result> forks, ToDoubleFunction<Result> ratio) {
+		return ObservationOverhead.median(forks.stream().map(ratio::applyAsDouble).toList());
+	}
+
+	private static List<Result> compare(String earlierJar, String library, List<Integer> callers) throws Exception {
+		String classPath = System.getProperty("java.class.path");
+		try (Contestant now = new Contestant(classPath, "redlock");
+				Contestant earlier = new Contestant(earlierJar + File.pathSeparator + classPath, "redlock");
+				Contestant baseline = new Contestant(classPath, library)) {
+			List<Contestant> order = Arrays.asList(now, earlier, baseline);
+			for (int turn = -WARM_UP_TURNS; turn < TURNS * callers.size(); turn++) {
+				for (Contestant contestant : order) {
+					contestant.takeTurn(callers.get(Math.floorMod(turn, callers.size())), turn >= 0);
+				}
+				Collections.shuffle(order);
+			}
+			return callers.stream()
+				.map((count) -> new Result(count, now.median(count), earlier.median(count), baseline.median(count)))
+				.toList();
+		}
+	}
+
+	// reads the number of callers for each turn, and replies with its result
+	private static void work(String library) throws Exception {
 		PrintStream replies = System.out;
 		// a version may log to the standard output
 		System.setOut(System.err);
+		OneCaller locks = new OneCaller();
+		locks.library = library;
 		ExecutorService threads = Executors.newCachedThreadPool();
-		try (RedLockPeer peer = new RedLockPeer(nodes); Scanner turns = new Scanner(System.in)) {
+		try (Scanner turns = new Scanner(System.in)) {
+			locks.start();
 			while (turns.hasNextInt()) {
+				double masterMicros = ProcessorTimeComparison.microsOfMasters();
 				long start = System.nanoTime();
-				List<Callable<Integer>> callers = IntStream.range(0, turns.nextInt())
-					.<Callable<Integer>>mapToObj((caller) -> () -> acquire(peer.client(), "caller " + caller, start))
-					.toList();
-				long locks = 0;
-				for (Future<Integer> caller : threads.invokeAll(callers)) {
-					locks += caller.get();
+				Callable<Integer> caller = () -> acquire(locks, start);
+				long count = 0;
+				for (Future<Integer> each : threads.invokeAll(Collections.nCopies(turns.nextInt(), caller))) {
+					count += each.get();
 				}
-				replies.println(locks * (double) TimeUnit.SECONDS.toNanos(1) / (System.nanoTime() - start));
+				double perSecond = count * (double) TimeUnit.SECONDS.toNanos(1) / (System.nanoTime() - start);
+				masterMicros = ProcessorTimeComparison.microsOfMasters() - masterMicros;
+				replies.println(perSecond + " " + masterMicros / MASTERS / count);
 			}
 		}
 		finally {
 			threads.shutdown();
+			locks.stop();
 		}
 	}
 
-	private static int acquire(RedLockClient client, String caller, long start) {
-		int locks = 0;
-		while (System.nanoTime() - start < TURN.toNanos()) {
-			client.lock(caller + ":" + locks++ % KEYS).lease(LEASE).run(() -> {
-			});
+	private static int acquire(OneCaller locks, long start) throws Exception {
+		int count = 0;
+		for (; System.nanoTime() - start < TURN.toNanos(); count++) {
+			locks.acquireAndRelease();
 		}
-		return locks;
+		return count;
 	}
 
 	/**
-	 * One version of the library, in a JVM of its own.
+	 * The result of a turn, or the medians of several.
+	 *
+	 * @param perSecond the locks per second
+	 * @param masterMicros the processor time of each master for a lock and its release
 	 */
-	private static final class Version implements AutoCloseable {
+	private record Turn(double perSecond, double masterMicros) {
 
-		private final RedisMasters masters = RedisMasters.start(5);
+		@Override
+		public String toString() {
+			return "%,.0f locks a second, %.1f us of each master".formatted(this.perSecond, this.masterMicros);
+		}
+
+	}
+
+	/**
+	 * The medians of the turns in one fork.
+	 *
+	 * @param callers the number of callers
+	 * @param now those of this version
+	 * @param earlier those of the earlier version
+	 * @param baseline those of the baseline
+	 */
+	private record Result(int callers, Turn now, Turn earlier, Turn baseline) {
+
+	}
+
+	/**
+	 * A library in a JVM of its own.
+	 */
+	private static final class Contestant implements AutoCloseable {
+
+		private final Map<Integer, List<Turn>> turns = new HashMap<>();
 
 		private final Process process;
 
 		private final BufferedReader replies;
 
-		private Version(String classPath) throws IOException {
+		private Contestant(String classPath, String library) throws IOException {
 			this.process = new ProcessBuilder(System.getProperty("java.home") + "/bin/java", "-Xmx1g", "-cp", classPath,
-					VersionComparison.class.getName(), this.masters.nodes())
+					VersionComparison.class.getName(), library)
 				.redirectError(ProcessBuilder.Redirect.INHERIT)
 				.start();
 			this.replies = new BufferedReader(new InputStreamReader(this.process.getInputStream()));
 		}
 
-		private double takeTurn(int callers) throws IOException {
+		private void takeTurn(int callers, boolean measured) throws IOException {
 			this.process.outputWriter().write(callers + System.lineSeparator());
 			this.process.outputWriter().flush();
 			String reply = this.replies.readLine();
 			if (reply == null) {
-				throw new IllegalStateException("This version has ended");
+				throw new IllegalStateException("A contestant has ended");
 			}
-			return Double.parseDouble(reply);
+			if (measured) {
+				String[] numbers = reply.split(" ");
+				this.turns.computeIfAbsent(callers, (absent) -> new ArrayList<>())
+					.add(new Turn(Double.parseDouble(numbers[0]), Double.parseDouble(numbers[1])));
+			}
+		}
+
+		private Turn median(int callers) {
+			List<Turn> all = this.turns.getOrDefault(callers, List.of());
+			return new Turn(ObservationOverhead.median(all.stream().map(Turn::perSecond).toList()),
+					ObservationOverhead.median(all.stream().map(Turn::masterMicros).toList()));
 		}
 
 		@Override
 		public void close() throws IOException {
 			this.process.outputWriter().close();
-			this.masters.close();
+			this.process.onExit().join();
 		}
 
 	}
