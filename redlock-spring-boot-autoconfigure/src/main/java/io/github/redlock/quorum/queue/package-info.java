@@ -34,6 +34,17 @@
  * released, and the next caller asks the masters, behind the processes that wait there.
  * <li>A caller that gives up <b>leaves</b> the queues.
  * </ol>
+ * Four further concepts apply if the masters name no holder, or the holder does not
+ * queue:
+ * <ul>
+ * <li>In a <b>split vote</b>, contenders are granted a minority each. They release it,
+ * stay in the queues, and the smallest ticket wins the next round.
+ * <li>A random <b>back-off</b> limits the pause after such a round.
+ * <li>Even after its wait time, a caller tries a few <b>extra rounds</b> until it knows a
+ * holder. Otherwise, all contenders could fail although the lock is free.
+ * <li>A <b>foreign holder</b>, such as Redisson, ignores the queue. A process that has
+ * met one listens to all releases, and pauses before its requests to let it have a turn.
+ * </ul>
  */
 @NullMarked
 package io.github.redlock.quorum.queue;
