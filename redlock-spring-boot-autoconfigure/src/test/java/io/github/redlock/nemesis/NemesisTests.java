@@ -23,6 +23,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -84,7 +85,8 @@ class NemesisTests {
 	void start() throws Exception {
 		System.setProperty("h2.bindAddress", "127.0.0.1");
 		this.server = Server.createTcpServer("-tcpPort", "0", "-ifNotExists").start();
-		this.database = "jdbc:h2:tcp://127.0.0.1:" + this.server.getPort() + "/mem:nemesis;DB_CLOSE_DELAY=-1";
+		this.database = "jdbc:h2:tcp://127.0.0.1:" + this.server.getPort() + "/mem:" + UUID.randomUUID()
+				+ ";DB_CLOSE_DELAY=-1";
 		Ledger.create(this.database, NemesisClient.keys());
 		int port = FreePorts.next(MASTERS * (CLIENTS + 1));
 		// when killed, three keep all data, one may lose its last second, and one
