@@ -21,16 +21,14 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.Masters;
+import io.github.redlock.quorum.time.CallbackPool;
 import io.github.redlock.quorum.time.DaemonThreadFactory;
 import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Futures;
@@ -47,11 +45,9 @@ public final class InMemoryMasters implements Masters {
 
 	private static final Logger logger = System.getLogger(InMemoryMasters.class.getName());
 
-	private static final long IDLE_SECONDS = 1;
-
 	private final ScheduledThreadPoolExecutor timer;
 
-	private final ExecutorService callbacks;
+	private final CallbackPool callbacks = new CallbackPool(new DaemonThreadFactory("redlock-callback"));
 
 	private final EventLoop eventLoop = new EventLoop(this::runOnTimer, this::schedule);
 
@@ -65,10 +61,6 @@ public final class InMemoryMasters implements Masters {
 		this.timer = new ScheduledThreadPoolExecutor(1, new DaemonThreadFactory("redlock-timer"));
 		this.timer.setRemoveOnCancelPolicy(true);
 		this.timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-		// unbounded, because a callback may wait for another one; after the shutdown,
-		// callbacks run on the calling thread, because a caller may wait for them
-		this.callbacks = new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS,
-				new SynchronousQueue<>(), new DaemonThreadFactory("redlock-callback"), (task, closed) -> task.run());
 		this.node = new InMemoryNode(keyPrefix);
 		logger.log(Level.WARNING, "Locks are kept in the memory of this JVM (redlock.mode=local) "
 				+ "and do not exclude other processes. Use this mode for tests only");
@@ -119,8 +111,7 @@ public final class InMemoryMasters implements Masters {
 		if (interrupted) {
 			Thread.currentThread().interrupt();
 		}
-		this.callbacks.shutdown();
-		Futures.awaitEnd(this.callbacks);
+		this.callbacks.close();
 	}
 
 }

@@ -108,7 +108,7 @@ final class Acquisition implements CallerQueues.Caller {
 		this.observation = context.observer().acquiring(keys, options);
 		this.result.whenComplete((held, failure) -> {
 			if (this.result.isCancelled()) {
-				this.quorum.loop().execute(() -> fail(failure));
+				this.quorum.loop().executeForCaller(() -> fail(failure));
 			}
 		});
 	}
@@ -156,7 +156,7 @@ final class Acquisition implements CallerQueues.Caller {
 			queueingTimedOut();
 		}
 		else {
-			this.queueingTimeout = this.quorum.loop().schedule(this::queueingTimedOut, timeLeft());
+			this.queueingTimeout = this.quorum.loop().scheduleForCaller(this::queueingTimedOut, timeLeft());
 		}
 	}
 

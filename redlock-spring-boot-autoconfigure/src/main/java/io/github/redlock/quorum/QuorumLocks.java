@@ -203,7 +203,7 @@ public final class QuorumLocks implements AutoCloseable {
 	public List<LockWaiter> waiting() {
 		return CompletableFuture
 			.supplyAsync(() -> this.context.callers().all().map(Acquisition::waiter).filter(Objects::nonNull).toList(),
-					this.loop::executeForNewCaller)
+					this.loop::executeForCaller)
 			.join();
 	}
 
@@ -260,7 +260,7 @@ public final class QuorumLocks implements AutoCloseable {
 			acquisition.report(LockFailures.shutDown(keys));
 		}
 		else {
-			this.loop.executeForNewCaller(() -> {
+			this.loop.executeForCaller(() -> {
 				if (this.closed) {
 					shutDown(acquisition);
 				}

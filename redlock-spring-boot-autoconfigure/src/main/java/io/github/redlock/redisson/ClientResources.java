@@ -17,14 +17,13 @@
 package io.github.redlock.redisson;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
+import io.github.redlock.quorum.time.CallbackPool;
 import io.github.redlock.quorum.time.DaemonThreadFactory;
 import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Futures;
@@ -62,9 +61,10 @@ final class ClientResources {
 
 	private final ExecutorService connector;
 
-	/** Unbounded, since a callback may wait for another one. */
-	private final ExecutorService callbacks = new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_SECONDS,
-			TimeUnit.SECONDS, new SynchronousQueue<>(), new DaemonThreadFactory("redlock-callback"));
+	private final CallbackPool loopCallbacks = new CallbackPool(new DaemonThreadFactory("redlock-callback"));
+
+	/** Separate, so that no burst of callers delays the report of an expired lease. */
+	private final CallbackPool otherCallbacks = new CallbackPool(new DaemonThreadFactory("redlock-callback"));
 
 	/** Whether the engine uses the thread of the connections. Confined to that thread. */
 	private boolean engineRuns;
@@ -167,9 +167,7 @@ final class ClientResources {
 	 * @param task the task, which may block
 	 */
 	void callBack(Runnable task) {
-		if (!execute(this.callbacks, task)) {
-			task.run();
-		}
+		(this.eventLoops.next().inEventLoop() ? this.loopCallbacks : this.otherCallbacks).execute(task);
 	}
 
 	/**
@@ -198,8 +196,9 @@ final class ClientResources {
 		this.redisson.shutdown();
 		this.eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
 		// last, so that no callback runs on the event loop instead
-		this.callbacks.shutdown();
-		List.of(this.redisson, this.callbacks).forEach(Futures::awaitEnd);
+		this.loopCallbacks.close();
+		this.otherCallbacks.close();
+		Futures.awaitEnd(this.redisson);
 	}
 
 	// run it early, since someone may be waiting for it

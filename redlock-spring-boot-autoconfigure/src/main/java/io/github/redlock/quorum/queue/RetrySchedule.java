@@ -93,7 +93,7 @@ public final class RetrySchedule {
 			return;
 		}
 		Duration length = Durations.min(delay, MAX_PAUSE);
-		this.pause = this.quorum.loop().schedule(() -> scheduleRound(Duration.ZERO), length);
+		this.pause = this.quorum.loop().scheduleForCaller(() -> scheduleRound(Duration.ZERO), length);
 		this.pauseEnd = this.quorum.clocks().nanoTime() + length.toNanos();
 	}
 

@@ -83,7 +83,8 @@ public final class RoundLimiter {
 			run(round);
 		}
 		else {
-			this.waiting.add(new WaitingRound(since, this.nextId++, round, this.loop.schedule(onTimeout, timeout)));
+			Timer.Cancellable timer = this.loop.scheduleForCaller(onTimeout, timeout);
+			this.waiting.add(new WaitingRound(since, this.nextId++, round, timer));
 		}
 	}
 

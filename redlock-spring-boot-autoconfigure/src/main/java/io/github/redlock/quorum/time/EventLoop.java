@@ -42,13 +42,13 @@ public final class EventLoop implements Executor, Timer {
 	/** After so many tasks, the thread may do other work, such as reading replies. */
 	private static final int MAX_TASKS_IN_A_ROW = 256;
 
-	private static final int MAX_ARRIVALS_IN_LINE = 128;
+	private static final int MAX_CALLERS_IN_LINE = 128;
 
 	private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
-	private final Queue<Runnable> arrivals = new ConcurrentLinkedQueue<>();
+	private final Queue<Runnable> callerTasks = new ConcurrentLinkedQueue<>();
 
-	private final AtomicInteger arrivalCount = new AtomicInteger();
+	private final AtomicInteger callerTaskCount = new AtomicInteger();
 
 	private final AtomicBoolean running = new AtomicBoolean();
 
@@ -74,21 +74,22 @@ public final class EventLoop implements Executor, Timer {
 	}
 
 	/**
-	 * Run the task of a new caller. Only some of them join the other tasks at a time, so
-	 * that no burst of callers delays renewals and replies.
+	 * Run a task for a caller that does not hold its lock yet. Only some of them join the
+	 * other tasks at a time. Renewals and replies are therefore not delayed if thousands
+	 * of callers arrive, retry or give up at once.
 	 */
-	public void executeForNewCaller(Runnable task) {
-		this.arrivals.add(task);
-		if (this.arrivalCount.getAndIncrement() < MAX_ARRIVALS_IN_LINE) {
-			execute(this::runNextArrival);
+	public void executeForCaller(Runnable task) {
+		this.callerTasks.add(task);
+		if (this.callerTaskCount.getAndIncrement() < MAX_CALLERS_IN_LINE) {
+			execute(this::runNextCallerTask);
 		}
 	}
 
-	private void runNextArrival() {
-		if (this.arrivalCount.decrementAndGet() >= MAX_ARRIVALS_IN_LINE) {
-			execute(this::runNextArrival);
+	private void runNextCallerTask() {
+		if (this.callerTaskCount.decrementAndGet() >= MAX_CALLERS_IN_LINE) {
+			execute(this::runNextCallerTask);
 		}
-		this.arrivals.remove().run();
+		this.callerTasks.remove().run();
 	}
 
 	/**
@@ -105,6 +106,17 @@ public final class EventLoop implements Executor, Timer {
 	 */
 	@Override
 	public Cancellable schedule(Runnable task, Duration delay) {
+		return schedule(task, delay, this);
+	}
+
+	/**
+	 * Schedule a task that runs as with {@link #executeForCaller}.
+	 */
+	public Cancellable scheduleForCaller(Runnable task, Duration delay) {
+		return schedule(task, delay, this::executeForCaller);
+	}
+
+	private Cancellable schedule(Runnable task, Duration delay, Executor queue) {
 		AtomicBoolean cancelled = new AtomicBoolean();
 		Runnable unlessCancelled = () -> {
 			if (!cancelled.get()) {
@@ -112,7 +124,7 @@ public final class EventLoop implements Executor, Timer {
 			}
 		};
 		// behind the replies that have arrived, which the thread reads between two turns
-		Runnable due = () -> this.thread.execute(() -> this.thread.execute(() -> execute(unlessCancelled)));
+		Runnable due = () -> this.thread.execute(() -> this.thread.execute(() -> queue.execute(unlessCancelled)));
 		Cancellable timeout = this.timer.schedule(due, delay);
 		return () -> {
 			cancelled.set(true);

@@ -68,11 +68,12 @@ class EventLoopTests {
 		try {
 			EventLoop shared = new EventLoop(threads, this.loop);
 			IntStream.range(0, 200_000).parallel().forEach((i) -> {
-				Executor submit = (i % 2 == 0) ? shared : shared::executeForNewCaller;
+				Executor submit = (i % 2 == 0) ? shared : shared::executeForCaller;
 				submit.execute(() -> this.count++);
 			});
-			assertThat(CompletableFuture.supplyAsync(() -> this.count, shared::executeForNewCaller)
-				.get(30, TimeUnit.SECONDS)).isEqualTo(200_000);
+			assertThat(
+					CompletableFuture.supplyAsync(() -> this.count, shared::executeForCaller).get(30, TimeUnit.SECONDS))
+				.isEqualTo(200_000);
 		}
 		finally {
 			threads.shutdown();
@@ -82,7 +83,7 @@ class EventLoopTests {
 	@Test
 	void aBurstOfCallersDoesNotDelayOtherTasks() {
 		for (int i = 0; i < 100_000; i++) {
-			this.loop.executeForNewCaller(() -> this.ran.add("caller"));
+			this.loop.executeForCaller(() -> this.ran.add("caller"));
 		}
 		this.thread.remove().run();
 		this.loop.execute(() -> this.ran.add("renewal"));
@@ -92,9 +93,21 @@ class EventLoopTests {
 	}
 
 	@Test
+	void callersThatTimeOutTogetherDoNotDelayOtherTasks() {
+		for (int i = 0; i < 100_000; i++) {
+			this.loop.scheduleForCaller(() -> this.ran.add("timeout"), Duration.ZERO);
+		}
+		this.loop.schedule(() -> this.ran.add("renewal"), Duration.ZERO);
+		this.timeouts.forEach(Runnable::run);
+		runThread();
+		assertThat(this.ran).hasSize(100_001);
+		assertThat(this.ran.indexOf("renewal")).isLessThan(1000);
+	}
+
+	@Test
 	void aFewCallersKeepTheirOrderAmongOtherTasks() {
 		this.loop.execute(() -> this.ran.add("release"));
-		this.loop.executeForNewCaller(() -> this.ran.add("caller"));
+		this.loop.executeForCaller(() -> this.ran.add("caller"));
 		this.loop.execute(() -> this.ran.add("cancellation"));
 		runThread();
 		assertThat(this.ran).containsExactly("release", "caller", "cancellation");

@@ -1,0 +1,85 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.quorum.time;
+
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionHandler;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs callbacks on as many threads as necessary, since one may wait for another.
+ * <p>
+ * A helper thread starts these threads. {@link Thread#start()} blocks until the new
+ * thread is running, which takes milliseconds on a busy machine. A burst of callbacks
+ * would otherwise keep the event loop or the timer from renewing leases.
+ */
+public final class CallbackPool implements Executor {
+
+	private static final long IDLE_SECONDS = 1;
+
+	/** After the shutdown, someone may still be waiting for a callback. */
+	private static final RejectedExecutionHandler RUN_ON_CALLER = (task, closed) -> task.run();
+
+	private final BlockingQueue<Runnable> toIdleWorker = new SynchronousQueue<>();
+
+	private final ThreadPoolExecutor workers;
+
+	private final ThreadPoolExecutor helper;
+
+	public CallbackPool(ThreadFactory threads) {
+		this.workers = new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, this.toIdleWorker,
+				threads, RUN_ON_CALLER);
+		this.helper = new ThreadPoolExecutor(1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads,
+				RUN_ON_CALLER);
+		this.helper.allowCoreThreadTimeOut(true);
+	}
+
+	@Override
+	public void execute(Runnable callback) {
+		if (!this.toIdleWorker.offer(callback)) {
+			this.helper.execute(() -> startWorker(callback));
+		}
+	}
+
+	private void startWorker(Runnable callback) {
+		try {
+			this.workers.execute(callback);
+		}
+		catch (OutOfMemoryError ex) {
+			// no further thread is available, but the callback must not be lost
+			callback.run();
+		}
+	}
+
+	/**
+	 * Wait for a limited time until the callbacks have run. Later ones run on the calling
+	 * thread.
+	 */
+	public void close() {
+		for (ThreadPoolExecutor executor : List.of(this.helper, this.workers)) {
+			executor.shutdown();
+			Futures.awaitEnd(executor);
+		}
+	}
+
+}
