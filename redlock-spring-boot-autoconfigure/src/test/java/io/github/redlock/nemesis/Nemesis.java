@@ -136,9 +136,23 @@ final class Nemesis {
 		long end = System.nanoTime() + time.toNanos();
 		while (System.nanoTime() < end) {
 			burst();
-			repairUntil(Long.MAX_VALUE);
 			TimeUnit.NANOSECONDS.sleep(between(1000, 2500).toNanos());
 		}
+		repairUntil(Long.MAX_VALUE);
+	}
+
+	/**
+	 * Inject only bursts of callers for some time, while as many masters hang as the
+	 * quorum tolerates.
+	 * @param time the duration
+	 * @throws InterruptedException if the thread was interrupted
+	 */
+	void injectBurstsWhileAMinorityHangs(Duration time) throws InterruptedException {
+		for (int index = 0; index < this.minority; index++) {
+			RedisMaster master = this.masters.get(index);
+			inject(Kind.HANG, "master " + index, List.of(index), time, master::hang, master::resume);
+		}
+		injectBursts(time);
 	}
 
 	private void repairUntil(long now) {

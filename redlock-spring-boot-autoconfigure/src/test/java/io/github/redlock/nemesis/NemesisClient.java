@@ -70,13 +70,17 @@ public final class NemesisClient {
 
 	static final String COUNT_LOST = "count lost";
 
+	static final String COUNT_GRANTED = "count granted";
+
 	static final String READY = "ready";
 
 	static final String STOPPED = "stopped";
 
 	static final String REACHED = "reached";
 
-	static final String LOST = "lost";
+	static final String KEPT = "kept";
+
+	static final String COUNTED = "counted";
 
 	static final String FAILED = "failed";
 
@@ -112,7 +116,7 @@ public final class NemesisClient {
 
 	private final AtomicLong withoutQuorum = new AtomicLong();
 
-	private final AtomicLong lost = new AtomicLong();
+	private final AtomicLong lossesOfWorkers = new AtomicLong();
 
 	private final AtomicLong grantedInBursts = new AtomicLong();
 
@@ -158,7 +162,8 @@ public final class NemesisClient {
 				case REACH -> acquireAllKeys();
 				case BURST -> burst();
 				case KEEP -> keepLeases();
-				case COUNT_LOST -> print(LOST + " " + this.kept.stream().filter((lease) -> !lease.isValid()).count());
+				case COUNT_LOST -> print(COUNTED + " " + this.kept.stream().filter(Lease::isLost).count());
+				case COUNT_GRANTED -> print(COUNTED + " " + this.grantedInBursts.getAndSet(0));
 				default -> throw new IOException("Unknown order " + command);
 			}
 		}
@@ -196,8 +201,8 @@ public final class NemesisClient {
 		for (Thread worker : this.workers) {
 			worker.join();
 		}
-		print("%s busy %d, without quorum %d, lost %d, granted in bursts %d".formatted(STOPPED, this.busy.get(),
-				this.withoutQuorum.get(), this.lost.get(), this.grantedInBursts.get()));
+		print("%s busy %d, without quorum %d, losses of workers %d, granted in bursts %d".formatted(STOPPED,
+				this.busy.get(), this.withoutQuorum.get(), this.lossesOfWorkers.get(), this.grantedInBursts.get()));
 	}
 
 	/**
@@ -223,7 +228,7 @@ public final class NemesisClient {
 				.waitFor(REACHED_WITHIN)
 				.acquire());
 		}
-		print(KEEP);
+		print(KEPT);
 	}
 
 	private void burst() {
@@ -405,7 +410,7 @@ public final class NemesisClient {
 
 		private void end(boolean notified) {
 			if (notified) {
-				NemesisClient.this.lost.incrementAndGet();
+				NemesisClient.this.lossesOfWorkers.incrementAndGet();
 			}
 			for (Tenure tenure : this.seen) {
 				NemesisClient.this.tenures.add(tenure.endingAt(this.until, this.expired, notified));

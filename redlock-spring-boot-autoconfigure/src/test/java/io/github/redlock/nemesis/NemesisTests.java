@@ -24,6 +24,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -46,6 +48,7 @@ import static org.awaitility.Awaitility.await;
  * Tests for the promises on real masters, with clients in separate processes, a real
  * database, and a {@link Nemesis}. The system property {@code nemesis.duration} sets the
  * duration, {@code nemesis.seed} the faults, which do not replay exactly.
+ * {@code nemesis.busyThreads} adds threads that only consume processor time.
  */
 @Tag("long")
 class NemesisTests {
@@ -57,12 +60,17 @@ class NemesisTests {
 
 	private static final long SEED = Long.getLong("nemesis.seed", System.currentTimeMillis());
 
+	private static final int BUSY_THREADS = Integer.getInteger("nemesis.busyThreads", 0);
+
 	private static final int CLIENTS = 3;
 
 	private static final int MASTERS = 5;
 
 	/** Lower for short runs on a busy machine; ten minutes must yield 50,000. */
 	private static final int LEASES_A_SECOND = (DURATION.toMinutes() < 5) ? 20 : 84;
+
+	/** What the callers of bursts must be granted even on a busy machine. */
+	private static final int GRANTS_A_SECOND = 100;
 
 	/** The time around a violation for which leases are printed. */
 	private static final long AROUND = Duration.ofSeconds(4).toNanos();
@@ -76,6 +84,8 @@ class NemesisTests {
 	private final List<List<CutProxy>> links = new ArrayList<>();
 
 	private final List<ClientProcess> clients = new ArrayList<>();
+
+	private final ExecutorService busyThreads = Executors.newCachedThreadPool();
 
 	private Server server;
 
@@ -112,6 +122,15 @@ class NemesisTests {
 		for (ClientProcess client : this.clients) {
 			client.await(NemesisClient.READY, Duration.ofMinutes(2));
 		}
+		for (int i = 0; i < BUSY_THREADS; i++) {
+			this.busyThreads.execute(NemesisTests::spin);
+		}
+	}
+
+	private static void spin() {
+		while (!Thread.interrupted()) {
+			Thread.onSpinWait();
+		}
 	}
 
 	private void start(int count, int firstPort, String... config) {
@@ -122,6 +141,7 @@ class NemesisTests {
 
 	@AfterEach
 	void stop() {
+		this.busyThreads.shutdownNow();
 		this.clients.forEach(ClientProcess::close);
 		this.links.forEach((ofClient) -> ofClient.forEach(CutProxy::close));
 		this.started.forEach(RedisMasters::close);
@@ -167,19 +187,28 @@ class NemesisTests {
 	void burstsCostNoLeaseEvenIfAMinorityHangs() throws Exception {
 		Nemesis nemesis = new Nemesis(this.masters, this.clocks, this.links, this.clients, SEED);
 		await().atMost(Duration.ofSeconds(60)).until(() -> nemesis.voting().size() == MASTERS);
-		answers(NemesisClient.KEEP, NemesisClient.KEEP);
+		answers(NemesisClient.KEEP, NemesisClient.KEPT);
 		this.clients.forEach((client) -> client.send(NemesisClient.WORK));
 		nemesis.injectBursts(DURATION.dividedBy(2));
-		this.masters.subList(0, MASTERS / 2).forEach(RedisMaster::hang);
-		nemesis.injectBursts(DURATION.dividedBy(2));
-		List<String> ends = answers(NemesisClient.STOP, NemesisClient.STOPPED);
-		List<String> lost = answers(NemesisClient.COUNT_LOST, NemesisClient.LOST);
+		long grantedByAll = count(NemesisClient.COUNT_GRANTED);
+		nemesis.injectBurstsWhileAMinorityHangs(DURATION.dividedBy(2));
+		long grantedByMajority = count(NemesisClient.COUNT_GRANTED);
+		answers(NemesisClient.STOP, NemesisClient.STOPPED);
+		long lost = count(NemesisClient.COUNT_LOST);
 		History history = history();
-		System.out.printf("nemesis: %d s: %d leases, %d bursts; clients %s; renewed leases lost: %s%n",
-				DURATION.toSeconds(), history.leases(), nemesis.faults().size(), ends, lost);
-		assertThat(lost).containsOnly("0");
+		System.out.printf("""
+				nemesis: %d s: %d leases of workers, faults %s
+				nemesis: %d locks granted in bursts, and %d while a minority hung; %d renewed leases lost
+				""", DURATION.toSeconds(), history.leases(), nemesis.faultsByKind(), grantedByAll, grantedByMajority,
+				lost);
+		assertThat(lost).isZero();
+		assertThat(Math.min(grantedByAll, grantedByMajority)).isGreaterThan(GRANTS_A_SECOND * DURATION.toSeconds() / 2);
 		assertThat(history.check()).isEmpty();
 		assertThat(this.clients).allSatisfy((client) -> assertThat(client.failures()).isEmpty());
+	}
+
+	private long count(String command) throws InterruptedException {
+		return answers(command, NemesisClient.COUNTED).stream().mapToLong(Long::parseLong).sum();
 	}
 
 	private List<String> answers(String command, String answer) throws InterruptedException {
