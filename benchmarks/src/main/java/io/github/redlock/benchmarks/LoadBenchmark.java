@@ -84,31 +84,32 @@ public final class LoadBenchmark {
 				Collections.reverse(order);
 			}
 		}
-		double best = turns.values().stream().map(Turn::summary).mapToDouble(Turn::perSecond).max().orElseThrow();
+		double best = turns.values()
+			.stream()
+			.mapToDouble((all) -> Turn.summary(all).throughput().perSecond())
+			.max()
+			.orElseThrow();
 		turns.forEach((count, all) -> System.out.printf("all      %,6d callers: %s; %.0f %% of the best%n", count,
-				Turn.summary(all), 100 * Turn.summary(all).perSecond() / best));
+				Turn.summary(all), 100 * Turn.summary(all).throughput().perSecond() / best));
 	}
 
 	/**
 	 * The results for a number of callers.
 	 *
-	 * @param perSecond the locks per second
-	 * @param masterMicros the processor time of each master for a lock and its release
+	 * @param throughput the throughput
 	 * @param failures how many calls failed
 	 * @param lost how many of the renewed leases were lost
 	 */
-	private record Turn(double perSecond, double masterMicros, long failures, long lost) {
+	private record Turn(Throughput throughput, long failures, long lost) {
 
 		static Turn summary(List<Turn> turns) {
-			return new Turn(ObservationOverhead.median(turns.stream().map(Turn::perSecond).toList()),
-					ObservationOverhead.median(turns.stream().map(Turn::masterMicros).toList()),
+			return new Turn(Throughput.median(turns.stream().map(Turn::throughput).toList()),
 					turns.stream().mapToLong(Turn::failures).sum(), turns.stream().mapToLong(Turn::lost).sum());
 		}
 
 		@Override
 		public String toString() {
-			return "%,7.0f locks a second, %.1f us of each master for a lock, %d failures, %d renewed leases lost"
-				.formatted(this.perSecond, this.masterMicros, this.failures, this.lost);
+			return "%s, %d failures, %d renewed leases lost".formatted(this.throughput, this.failures, this.lost);
 		}
 
 	}
@@ -151,7 +152,7 @@ public final class LoadBenchmark {
 			masterMicros = (ProcessorTimeComparison.microsOfMasters() - masterMicros) / MASTERS / this.locks.sum();
 			long lost = renewed.stream().filter((lease) -> !lease.isValid()).count();
 			renewed.forEach(Lease::close);
-			return new Turn(perSecond, masterMicros, this.failures.sum(), lost);
+			return new Turn(new Throughput(perSecond, masterMicros), this.failures.sum(), lost);
 		}
 
 		private RedLockClient.LockSpec lock(String key) {

@@ -16,28 +16,17 @@
 
 package io.github.redlock.benchmarks;
 
-import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.PrintStream;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Scanner;
+import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
-
-import io.github.redlock.benchmarks.AcquireReleaseBenchmark.OneCaller;
 
 /**
  * Compares this version of the library with an earlier one, and both with a baseline of
@@ -48,8 +37,6 @@ import io.github.redlock.benchmarks.AcquireReleaseBenchmark.OneCaller;
  */
 public final class VersionComparison {
 
-	private static final Duration TURN = Duration.ofMillis(500);
-
 	/**
 	 * The number of turns of each contestant before the measurement. With one caller, the
 	 * compiler is busy for about as long.
@@ -58,9 +45,6 @@ public final class VersionComparison {
 
 	/** The number of measured turns of each contestant, for each number of callers. */
 	private static final int TURNS = 30;
-
-	/** As in {@link AcquireReleaseBenchmark}, whose earlier versions do not tell. */
-	private static final int MASTERS = 5;
 
 	private VersionComparison() {
 	}
@@ -73,10 +57,6 @@ public final class VersionComparison {
 	 * @throws Exception if it cannot be run
 	 */
 	public static void main(String[] args) throws Exception {
-		if (args.length == 1) {
-			work(args[0]);
-			return;
-		}
 		List<Integer> callers = Arrays.stream(args).skip(3).map(Integer::valueOf).toList();
 		Map<Integer, List<Result>> results = new TreeMap<>();
 		for (int fork = 1; fork <= Integer.parseInt(args[2]); fork++) {
@@ -108,68 +88,46 @@ public final class VersionComparison {
 		try (Contestant now = new Contestant(classPath, "redlock");
 				Contestant earlier = new Contestant(earlierJar + File.pathSeparator + classPath, "redlock");
 				Contestant baseline = new Contestant(classPath, library)) {
-			List<Contestant> order = Arrays.asList(now, earlier, baseline);
-			for (int turn = -WARM_UP_TURNS; turn < TURNS * callers.size(); turn++) {
-				for (Contestant contestant : order) {
-					contestant.takeTurn(callers.get(Math.floorMod(turn, callers.size())), turn >= 0);
-				}
-				Collections.shuffle(order);
+			List<Contestant> all = List.of(now, earlier, baseline);
+			for (int i = 0; i < WARM_UP_TURNS / callers.size(); i++) {
+				takeTurns(all, callers);
+			}
+			List<Map<Trial, Throughput>> passes = new ArrayList<>();
+			for (int i = 0; i < TURNS; i++) {
+				passes.add(takeTurns(all, callers));
 			}
 			return callers.stream()
-				.map((count) -> new Result(count, now.median(count), earlier.median(count), baseline.median(count)))
+				.map((count) -> new Result(count, median(passes, new Trial(now, count)),
+						median(passes, new Trial(earlier, count)), median(passes, new Trial(baseline, count))))
 				.toList();
 		}
 	}
 
-	// reads the number of callers for each turn, and replies with its result
-	private static void work(String library) throws Exception {
-		PrintStream replies = System.out;
-		// a version may log to the standard output
-		System.setOut(System.err);
-		OneCaller locks = new OneCaller();
-		locks.library = library;
-		ExecutorService threads = Executors.newCachedThreadPool();
-		try (Scanner turns = new Scanner(System.in)) {
-			locks.start();
-			while (turns.hasNextInt()) {
-				double masterMicros = ProcessorTimeComparison.microsOfMasters();
-				long start = System.nanoTime();
-				Callable<Integer> caller = () -> acquire(locks, start);
-				long count = 0;
-				for (Future<Integer> each : threads.invokeAll(Collections.nCopies(turns.nextInt(), caller))) {
-					count += each.get();
-				}
-				double perSecond = count * (double) TimeUnit.SECONDS.toNanos(1) / (System.nanoTime() - start);
-				masterMicros = ProcessorTimeComparison.microsOfMasters() - masterMicros;
-				replies.println(perSecond + " " + masterMicros / MASTERS / count);
+	// one turn of each contestant for each number of callers
+	private static Map<Trial, Throughput> takeTurns(List<Contestant> contestants, List<Integer> callers)
+			throws IOException {
+		Map<Trial, Throughput> pass = new HashMap<>();
+		List<Contestant> order = new ArrayList<>(contestants);
+		for (int count : callers) {
+			Collections.shuffle(order);
+			for (Contestant contestant : order) {
+				pass.put(new Trial(contestant, count), contestant.takeTurn(count));
 			}
 		}
-		finally {
-			threads.shutdown();
-			locks.stop();
-		}
+		return pass;
 	}
 
-	private static int acquire(OneCaller locks, long start) throws Exception {
-		int count = 0;
-		for (; System.nanoTime() - start < TURN.toNanos(); count++) {
-			locks.acquireAndRelease();
-		}
-		return count;
+	private static Throughput median(List<Map<Trial, Throughput>> passes, Trial trial) {
+		return Throughput.median(passes.stream().map((pass) -> Objects.requireNonNull(pass.get(trial))).toList());
 	}
 
 	/**
-	 * The result of a turn, or the medians of several.
+	 * What a turn measures.
 	 *
-	 * @param perSecond the locks per second
-	 * @param masterMicros the processor time of each master for a lock and its release
+	 * @param contestant the library
+	 * @param callers the number of callers
 	 */
-	private record Turn(double perSecond, double masterMicros) {
-
-		@Override
-		public String toString() {
-			return "%,.0f locks a second, %.1f us of each master".formatted(this.perSecond, this.masterMicros);
-		}
+	private record Trial(Contestant contestant, int callers) {
 
 	}
 
@@ -181,54 +139,7 @@ public final class VersionComparison {
 	 * @param earlier those of the earlier version
 	 * @param baseline those of the baseline
 	 */
-	private record Result(int callers, Turn now, Turn earlier, Turn baseline) {
-
-	}
-
-	/**
-	 * A library in a JVM of its own.
-	 */
-	private static final class Contestant implements AutoCloseable {
-
-		private final Map<Integer, List<Turn>> turns = new HashMap<>();
-
-		private final Process process;
-
-		private final BufferedReader replies;
-
-		private Contestant(String classPath, String library) throws IOException {
-			this.process = new ProcessBuilder(System.getProperty("java.home") + "/bin/java", "-Xmx1g", "-cp", classPath,
-					VersionComparison.class.getName(), library)
-				.redirectError(ProcessBuilder.Redirect.INHERIT)
-				.start();
-			this.replies = new BufferedReader(new InputStreamReader(this.process.getInputStream()));
-		}
-
-		private void takeTurn(int callers, boolean measured) throws IOException {
-			this.process.outputWriter().write(callers + System.lineSeparator());
-			this.process.outputWriter().flush();
-			String reply = this.replies.readLine();
-			if (reply == null) {
-				throw new IllegalStateException("A contestant has ended");
-			}
-			if (measured) {
-				String[] numbers = reply.split(" ");
-				this.turns.computeIfAbsent(callers, (absent) -> new ArrayList<>())
-					.add(new Turn(Double.parseDouble(numbers[0]), Double.parseDouble(numbers[1])));
-			}
-		}
-
-		private Turn median(int callers) {
-			List<Turn> all = this.turns.getOrDefault(callers, List.of());
-			return new Turn(ObservationOverhead.median(all.stream().map(Turn::perSecond).toList()),
-					ObservationOverhead.median(all.stream().map(Turn::masterMicros).toList()));
-		}
-
-		@Override
-		public void close() throws IOException {
-			this.process.outputWriter().close();
-			this.process.onExit().join();
-		}
+	private record Result(int callers, Throughput now, Throughput earlier, Throughput baseline) {
 
 	}
 
