@@ -16,8 +16,6 @@
 
 package io.github.redlock.autoconfigure;
 
-import java.security.NoSuchAlgorithmException;
-import java.security.SecureRandom;
 import java.util.List;
 
 import io.github.redlock.RedLockClient;
@@ -151,21 +149,8 @@ public final class RedLockAutoConfiguration {
 		QuorumLocks redLockQuorum(ValidatedProperties properties, Masters masters, RedLockListeners listeners,
 				ObjectProvider<QuorumObserver> observer, RedLockShutdown shutdown) {
 			return shutdown.closeLast(new QuorumLocks(masters.nodes(), properties.quorumSettings(), Clocks.system(),
-					masters.eventLoop(), nonBlockingRandom(), masters.executor(), listeners,
+					masters.eventLoop(), new BufferedSecureRandom(), masters.executor(), listeners,
 					observer.getIfAvailable(() -> QuorumObserver.NONE)));
-		}
-
-		// seeds the generator at startup, since that reads a file and would block an
-		// event loop later
-		private static SecureRandom nonBlockingRandom() {
-			try {
-				SecureRandom random = SecureRandom.getInstance("DRBG");
-				random.nextLong();
-				return random;
-			}
-			catch (NoSuchAlgorithmException ex) {
-				return new SecureRandom();
-			}
 		}
 
 		@Bean

@@ -17,6 +17,8 @@
 package io.github.redlock.redisson;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -69,6 +71,9 @@ final class ClientResources {
 	/** Whether the engine uses the thread of the connections. Confined to that thread. */
 	private boolean engineRuns;
 
+	/** The turn of the engine that replies have caused. Confined to the same thread. */
+	private final Queue<Runnable> afterReading = new ArrayDeque<>();
+
 	private volatile boolean closed;
 
 	/**
@@ -119,8 +124,23 @@ final class ClientResources {
 				}
 			});
 		}
+		else if (thread.inEventLoop() && !thread.isShuttingDown()) {
+			this.afterReading.add(work);
+			thread.execute(this::runEngine);
+		}
 		else if (!execute(thread, work)) {
 			task.run();
+		}
+	}
+
+	/**
+	 * Let the engine handle the replies so far, before further connections are read. Has
+	 * no effect on other threads than that of the connections.
+	 */
+	void runEngine() {
+		Runnable work = (this.eventLoops.next().inEventLoop() && !this.engineRuns) ? this.afterReading.poll() : null;
+		if (work != null) {
+			work.run();
 		}
 	}
 

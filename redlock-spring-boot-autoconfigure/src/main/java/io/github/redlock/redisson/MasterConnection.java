@@ -244,6 +244,10 @@ final class MasterConnection {
 		this.connectedAction = action;
 	}
 
+	void runEngine() {
+		this.resources.runEngine();
+	}
+
 	void schedule(Runnable task, Duration delay) {
 		this.resources.schedule(task, delay);
 	}

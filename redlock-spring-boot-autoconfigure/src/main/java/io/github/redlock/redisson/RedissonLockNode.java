@@ -20,10 +20,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
@@ -169,9 +170,16 @@ final class RedissonLockNode implements LockNode {
 				LockOperation.acquisition(new LockRequest(names, NO_OWNER, Duration.ZERO), 0, this.tokenRetention));
 	}
 
-	private static Throwable withoutCommand(Throwable failure) {
+	/**
+	 * Handle the failure of a command.
+	 * @return the failure to report, which does not contain the command
+	 */
+	private Throwable failed(Throwable failure) {
 		Throwable cause = Futures.unwrap(failure);
-		return isErrorReply(cause) ? ServerError.toException(ServerError.text(cause)) : failure;
+		if (ServerError.isMisdirected(cause)) {
+			this.connection.reconnectToPrimary();
+		}
+		return isErrorReply(cause) ? ServerError.toException(ServerError.text(cause)) : cause;
 	}
 
 	// an error reply has no cause, but Redisson's failures on the way to the master do
@@ -289,22 +297,52 @@ final class RedissonLockNode implements LockNode {
 		}
 		List<String> arguments = call.onlyReleases() ? List.of(call.encode()) : List.of(call.encode(),
 				this.instanceName, this.constantSettings + (this.known ? " 1 " : " 0 ") + time);
-		AtomicBoolean executed = new AtomicBoolean();
-		exchange((sender) -> LockScript.LOCKS.<List<String>>evaluate(sender, scriptKeys, arguments)
-			.thenCompose((lines) -> {
-				executed.set(true);
-				return awaitReplica(sender, call, lines);
-			})).whenComplete((answer, failure) -> {
+		AtomicReference<LockScript.Sender> used = new AtomicReference<>();
+		exchange((sender) -> {
+			used.set(sender);
+			return LockScript.LOCKS.<List<String>>evaluate(sender, scriptKeys, arguments);
+		}).whenComplete((lines, failure) -> {
+			try {
+				if (failure == null) {
+					executed(call, lines, Objects.requireNonNull(used.get()));
+				}
+				else {
+					rejected(call, time, failed(failure));
+				}
+			}
+			catch (RuntimeException | Error ex) {
+				call.fail(ex);
+			}
+		});
+	}
+
+	// the user may lack the permission for the keys of a single operation
+	private void rejected(ScriptCall call, long time, Throwable failure) {
+		if (call.size() > 1 && ServerError.isDenial(String.valueOf(failure.getMessage()))) {
+			call.split().forEach((single) -> send(single, time));
+		}
+		else {
+			call.fail(failure);
+		}
+	}
+
+	// The vote of a group counts once a replica has acknowledged this very write. Earlier
+	// acknowledgements prove nothing: a hung primary may read them when its replicas
+	// already follow another one.
+	private void executed(ScriptCall call, List<String> lines, LockScript.Sender sender) {
+		String server = this.connection.isGroup() ? this.connection.server() : "";
+		if (!this.connection.isGroup() || !call.containsVote(lines)) {
+			answered(call, ScriptCall.Answer.of(lines, true, server));
+			return;
+		}
+		sender.send(RedisCommands.WAIT, "1", this.replicaTimeout)
+			.thenApply((replicas) -> ScriptCall.Answer.of(lines, replicas > 0, server))
+			.whenComplete((answer, failure) -> {
 				if (failure == null) {
 					answered(call, answer);
 				}
-				// the user may lack the permission for the keys of a single operation
-				else if (!executed.get() && call.size() > 1
-						&& ServerError.isDenial(String.valueOf(Futures.unwrap(failure).getMessage()))) {
-					call.split().forEach((single) -> send(single, time));
-				}
 				else {
-					call.fail(Futures.unwrap(failure));
+					call.fail(failed(failure));
 				}
 			});
 	}
@@ -318,35 +356,23 @@ final class RedissonLockNode implements LockNode {
 		}
 		this.known = true;
 		call.complete(answer);
-	}
-
-	// The vote of a group counts once a replica has acknowledged this very write. Earlier
-	// acknowledgements prove nothing: a hung primary may read them when its replicas
-	// already follow another one.
-	private CompletionStage<ScriptCall.Answer> awaitReplica(LockScript.Sender sender, ScriptCall call,
-			List<String> lines) {
-		String server = this.connection.isGroup() ? this.connection.server() : "";
-		return (this.connection.isGroup() && call.containsVote(lines))
-				? sender.send(RedisCommands.WAIT, "1", this.replicaTimeout)
-					.thenApply((replicas) -> ScriptCall.Answer.of(lines, replicas > 0, server))
-				: CompletableFuture.completedFuture(ScriptCall.Answer.of(lines, true, server));
+		// a single caller may continue now; under load, waiting makes messages longer
+		if (call.size() == 1) {
+			this.connection.runEngine();
+		}
 	}
 
 	private <R> CompletionStage<R> evaluate(LockScript script, List<String> scriptKeys, String... arguments) {
 		Supplier<CompletionStage<R>> command = () -> exchange(
-				(sender) -> script.evaluate(sender, scriptKeys, List.of(arguments)));
+				(sender) -> script.<R>evaluate(sender, scriptKeys, List.of(arguments)))
+			.exceptionallyCompose((failure) -> CompletableFuture.failedStage(failed(failure)));
 		ScriptCall call = this.openCall;
 		return (call != null && call.isComposedByCurrentThread()) ? call.thenSend(command) : command.get();
 	}
 
 	private <R> CompletionStage<R> exchange(Function<LockScript.Sender, CompletionStage<R>> commands) {
 		try {
-			return this.connection.exchange(commands).exceptionallyCompose((failure) -> {
-				if (ServerError.isMisdirected(Futures.unwrap(failure))) {
-					this.connection.reconnectToPrimary();
-				}
-				return CompletableFuture.failedStage(withoutCommand(failure));
-			});
+			return this.connection.exchange(commands);
 		}
 		catch (RuntimeException | LinkageError ex) {
 			return CompletableFuture.failedStage(ex);

@@ -1,0 +1,37 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.autoconfigure;
+
+import java.util.stream.LongStream;
+
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests for {@link BufferedSecureRandom}.
+ */
+class BufferedSecureRandomTests {
+
+	@Test
+	void repeatsNoNumberAcrossBuffersOrInstances() {
+		LongStream numbers = LongStream.concat(new BufferedSecureRandom().longs(1000),
+				new BufferedSecureRandom().longs(1000));
+		assertThat(numbers.distinct().count()).isEqualTo(2000);
+	}
+
+}
