@@ -341,10 +341,11 @@ final class HeldLease implements Lease {
 		Duration minimum = used ? this.options.atLeast().minus(heldByMonotonicClock()) : Duration.ZERO;
 		if (!end(State.CLOSED)) {
 			boolean releases = (this.state == State.LOST && !(this.shutDown && this.delivered));
-			return releases ? this.quorum.loop().submit(() -> this.keeper.release(false, minimum)) : Futures.done();
+			return releases ? this.quorum.loop().submitRelease(() -> this.keeper.release(false, minimum))
+					: Futures.done();
 		}
 		try {
-			return this.quorum.loop().submit(() -> this.keeper.release(true, minimum));
+			return this.quorum.loop().submitRelease(() -> this.keeper.release(true, minimum));
 		}
 		finally {
 			this.ended.complete(null);

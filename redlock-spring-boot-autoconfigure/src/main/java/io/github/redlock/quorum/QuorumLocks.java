@@ -223,8 +223,10 @@ public final class QuorumLocks implements AutoCloseable {
 		return Futures.continuedOn(call, this.notifier.callbacks());
 	}
 
+	// behind the releases that have been requested
 	private CompletableFuture<Integer> askAll(BiConsumer<Master, Consumer<@Nullable Boolean>> question) {
-		return this.loop.submit(() -> new QuorumCall(this.quorum, question).allAnswered().thenApply(QuorumCall::yes));
+		return this.loop
+			.submitRelease(() -> new QuorumCall(this.quorum, question).allAnswered().thenApply(QuorumCall::yes));
 	}
 
 	public int majority() {

@@ -17,11 +17,15 @@
 package io.github.redlock.redisson;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Timer;
@@ -48,6 +52,9 @@ final class Subscriptions {
 	/** Long enough not to delay the start of the application. */
 	private static final Duration PREPARATION_DELAY = Duration.ofSeconds(5);
 
+	/** Thousands of attempts at once would time out, and be repeated again and again. */
+	private static final int MAX_CONCURRENT_ATTEMPTS = 32;
+
 	private final MasterConnection connection;
 
 	private final String firstChannel;
@@ -59,6 +66,9 @@ final class Subscriptions {
 
 	// guarded by this
 	private CompletableFuture<?> first = Futures.done();
+
+	/** The latest attempts. A new one waits for the oldest of them. Guarded by this. */
+	private final Queue<CompletableFuture<?>> attempts = new ArrayDeque<>();
 
 	/** Whether a failure was logged since the last success. Guarded by this. */
 	private boolean warned;
@@ -109,6 +119,7 @@ final class Subscriptions {
 	private synchronized CompletableFuture<?> first(MasterClient current) {
 		if (this.client == null || !current.sharesSubscriptions(this.client) || this.first.isCompletedExceptionally()) {
 			this.client = current;
+			this.attempts.clear();
 			this.first = current.topic(this.firstChannel).addListenerAsync(String.class, (name, message) -> {
 			}).toCompletableFuture().handle((id, failure) -> {
 				if (failure != null && !RedissonLockNode.isErrorReply(Futures.unwrap(failure))) {
@@ -118,6 +129,25 @@ final class Subscriptions {
 			});
 		}
 		return this.first;
+	}
+
+	/**
+	 * Begin an attempt once the connection is open, and few others are in progress.
+	 * @param attempt returns a future that completes when it has ended
+	 */
+	private CompletableFuture<?> enqueue(MasterClient current, Supplier<CompletionStage<Void>> attempt) {
+		CompletableFuture<Void> begun = new CompletableFuture<>();
+		CompletableFuture<?> ended;
+		synchronized (this) {
+			CompletableFuture<?> connected = first(current);
+			CompletableFuture<?> earlier = (this.attempts.size() < MAX_CONCURRENT_ATTEMPTS) ? Futures.done()
+					: this.attempts.remove().exceptionally((failure) -> null);
+			ended = CompletableFuture.allOf(begun, connected, earlier).thenCompose((ready) -> attempt.get());
+			this.attempts.add(ended);
+		}
+		// not under the lock, since the attempt may complete at once
+		begun.complete(null);
+		return ended;
 	}
 
 	/**
@@ -177,17 +207,24 @@ final class Subscriptions {
 				}
 				this.client = current;
 			}
-			RTopic topic = current.topic(this.channel);
 			Futures.done()
-				.thenCompose((begun) -> first(current))
-				.thenCompose((ready) -> topic.addListenerAsync(String.class,
-						(name, message) -> this.messages.accept(message)))
-				.whenComplete((id, failure) -> {
-					if (failure != null) {
-						failed(failure);
-						retry(current);
-					}
-					else if (activate(current, () -> topic.removeListenerAsync(id))) {
+				.thenCompose((begun) -> enqueue(current, () -> isCancelled() ? Futures.done() : attempt(current)))
+				.exceptionally((failure) -> {
+					failed(failure);
+					retry(current);
+					return null;
+				});
+		}
+
+		private synchronized boolean isCancelled() {
+			return this.cancelled;
+		}
+
+		private CompletionStage<Void> attempt(MasterClient current) {
+			RTopic topic = current.topic(this.channel);
+			return topic.addListenerAsync(String.class, (name, message) -> this.messages.accept(message))
+				.thenAccept((id) -> {
+					if (activate(current, () -> topic.removeListenerAsync(id))) {
 						succeeded();
 						this.subscribed.run();
 					}

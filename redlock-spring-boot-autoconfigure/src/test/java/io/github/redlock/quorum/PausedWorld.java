@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.IntConsumer;
 
 import io.github.redlock.RedLockListener;
@@ -69,6 +70,11 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	private Duration wallAhead = Duration.ZERO;
 
 	private Duration renewalDelay = Duration.ZERO;
+
+	private Duration timePerRequest = Duration.ZERO;
+
+	/** When the master has answered all requests so far. */
+	private long busyUntil;
 
 	private boolean losesRenewals;
 
@@ -123,6 +129,14 @@ final class PausedWorld implements InvocationHandler, Clocks {
 
 	void delayConfirmationOfRenewals(Duration delay) {
 		this.renewalDelay = delay;
+	}
+
+	/**
+	 * Let the master answer one request after the other.
+	 * @param time the time for each request
+	 */
+	void slowDownMaster(Duration time) {
+		this.timePerRequest = time;
 	}
 
 	void loseRenewals(boolean lost) {
@@ -204,6 +218,17 @@ final class PausedWorld implements InvocationHandler, Clocks {
 
 	@Override
 	public Object invoke(Object proxy, Method method, @Nullable Object[] arguments) throws Throwable {
+		Object result = execute(proxy, method, arguments);
+		if (this.timePerRequest.isZero() || !(result instanceof CompletionStage<?> answer)) {
+			return result;
+		}
+		this.busyUntil = Math.max(this.busyUntil, this.nanos) + this.timePerRequest.toNanos();
+		CompletableFuture<Void> due = new CompletableFuture<>();
+		schedule(() -> due.complete(null), Duration.ofNanos(this.busyUntil - this.nanos));
+		return due.thenCompose((now) -> answer);
+	}
+
+	private Object execute(Object proxy, Method method, @Nullable Object[] arguments) throws Throwable {
 		return switch (method.getName()) {
 			case "name" -> "master";
 			case "ping" -> CompletableFuture.completedStage(null);

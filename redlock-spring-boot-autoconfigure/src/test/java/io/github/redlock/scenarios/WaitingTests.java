@@ -109,7 +109,7 @@ class WaitingTests extends TwoInstances {
 
 	@Test
 	void waitersSubscribeToAnyNumberOfKeys() {
-		int keys = 20;
+		int keys = 200;
 		List<Lease> held = new ArrayList<>();
 		List<CompletableFuture<Lease>> waiting = new ArrayList<>();
 		for (int i = 0; i < keys; i++) {

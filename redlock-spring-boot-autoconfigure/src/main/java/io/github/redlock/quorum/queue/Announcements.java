@@ -144,7 +144,7 @@ public final class Announcements {
 			Map<Topic, Subscription> all = Announcements.this.subscriptions;
 			if (this.listeners.remove(listener) && this.listeners.isEmpty()) {
 				boolean remembered = this.topic.allReleases && all.size() <= MAX_REMEMBERED_TOPICS;
-				this.linger = this.quorum.loop().schedule(() -> {
+				this.linger = this.quorum.loop().scheduleForCaller(() -> {
 					all.remove(this.topic);
 					this.onMasters.forEach(Timer.Cancellable::cancel);
 				}, remembered ? FOREIGN_LINGER : LINGER);

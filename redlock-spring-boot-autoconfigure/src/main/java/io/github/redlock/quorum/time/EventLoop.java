@@ -44,11 +44,13 @@ public final class EventLoop implements Executor, Timer {
 
 	private static final int MAX_CALLERS_IN_LINE = 128;
 
+	private static final int MAX_RELEASES_IN_PROGRESS = 512;
+
 	private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
-	private final Queue<Runnable> callerTasks = new ConcurrentLinkedQueue<>();
+	private final Gate callers = new Gate(MAX_CALLERS_IN_LINE);
 
-	private final AtomicInteger callerTaskCount = new AtomicInteger();
+	private final Gate releases = new Gate(MAX_RELEASES_IN_PROGRESS);
 
 	private final AtomicBoolean running = new AtomicBoolean();
 
@@ -79,17 +81,10 @@ public final class EventLoop implements Executor, Timer {
 	 * of callers arrive, retry or give up at once.
 	 */
 	public void executeForCaller(Runnable task) {
-		this.callerTasks.add(task);
-		if (this.callerTaskCount.getAndIncrement() < MAX_CALLERS_IN_LINE) {
-			execute(this::runNextCallerTask);
-		}
-	}
-
-	private void runNextCallerTask() {
-		if (this.callerTaskCount.decrementAndGet() >= MAX_CALLERS_IN_LINE) {
-			execute(this::runNextCallerTask);
-		}
-		this.callerTasks.remove().run();
+		this.callers.enter(() -> {
+			this.callers.leave();
+			task.run();
+		});
 	}
 
 	/**
@@ -98,6 +93,17 @@ public final class EventLoop implements Executor, Timer {
 	 */
 	public <T extends @Nullable Object> CompletableFuture<T> submit(Supplier<CompletionStage<T>> operation) {
 		return Futures.done().thenComposeAsync((begun) -> operation.get(), this);
+	}
+
+	/**
+	 * Begin an operation that releases locks, after all earlier ones. Only some are in
+	 * progress at a time, so that renewals do not queue behind thousands of them.
+	 * @return a future of its result, which completes on this loop
+	 */
+	public <T extends @Nullable Object> CompletableFuture<T> submitRelease(Supplier<CompletionStage<T>> operation) {
+		CompletableFuture<T> result = Futures.done().thenComposeAsync((begun) -> operation.get(), this.releases::enter);
+		result.whenComplete((value, failure) -> this.releases.leave());
+		return result;
 	}
 
 	/**
@@ -167,6 +173,41 @@ public final class EventLoop implements Executor, Timer {
 				start();
 			}
 		}
+	}
+
+	/**
+	 * A semaphore whose waiting tasks join the loop in order. It blocks no thread.
+	 */
+	private final class Gate {
+
+		private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
+
+		/** The tasks that are waiting, or have not left yet. */
+		private final AtomicInteger count = new AtomicInteger();
+
+		private final int permits;
+
+		Gate(int permits) {
+			this.permits = permits;
+		}
+
+		void enter(Runnable task) {
+			this.waiting.add(task);
+			if (this.count.getAndIncrement() < this.permits) {
+				admitNext();
+			}
+		}
+
+		void leave() {
+			if (this.count.decrementAndGet() >= this.permits) {
+				admitNext();
+			}
+		}
+
+		private void admitNext() {
+			execute(() -> this.waiting.remove().run());
+		}
+
 	}
 
 }

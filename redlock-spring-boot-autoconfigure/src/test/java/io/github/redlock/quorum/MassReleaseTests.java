@@ -1,0 +1,56 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.quorum;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+import io.github.redlock.Lease;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests for thousands of leases that are closed at once.
+ */
+class MassReleaseTests {
+
+	private static final int LEASES = 4000;
+
+	private final PausedWorld world = new PausedWorld();
+
+	private final QuorumLocks locks = this.world.process();
+
+	@Test
+	void releasesThatTakeLongerThanALeaseDoNotDelayItsRenewal() {
+		Lease renewed = acquire("renewed", Duration.ofSeconds(1));
+		List<Lease> many = IntStream.range(0, LEASES).mapToObj((i) -> acquire("many:" + i, PausedWorld.LEASE)).toList();
+		this.world.slowDownMaster(Duration.ofMillis(2000).dividedBy(LEASES));
+		List<CompletableFuture<Void>> releases = many.stream().map(Lease::closeAsync).toList();
+		this.world.run(Duration.ofSeconds(3));
+		assertThat(renewed.isValid()).isTrue();
+		assertThat(releases).allMatch(CompletableFuture::isDone);
+		assertThat(many).allMatch((lease) -> this.world.holder(lease.keys().get(0)) == null);
+	}
+
+	private Lease acquire(String key, Duration lease) {
+		return this.locks.acquireAsync(List.of(key), new LockOptions(lease, Duration.ZERO)).join();
+	}
+
+}
