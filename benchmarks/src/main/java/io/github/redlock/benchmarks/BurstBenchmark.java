@@ -67,8 +67,7 @@ public final class BurstBenchmark {
 
 	private void run(RedLockClient other) throws InterruptedException {
 		measure("acquire, then release", () -> release(acquireAll(this.client)));
-		measure("cancel", () -> request(this.client, (i) -> "cancelled:" + i, LONG_WAIT)
-			.forEach((request) -> release(request.cancel(false) ? List.of() : List.of(request.join()))));
+		measure("cancel", this::cancelAll);
 		List<Lease> held = acquireAll(other);
 		measure("wait for one held key", () -> waitUntilTimeout((i) -> "key:0"));
 		measure("wait for many held keys", () -> waitUntilTimeout((i) -> "key:" + i));
@@ -81,6 +80,13 @@ public final class BurstBenchmark {
 
 	private static void release(List<Lease> leases) {
 		leases.stream().map(Lease::closeAsync).toList().forEach(CompletableFuture::join);
+	}
+
+	private void cancelAll() {
+		release(request(this.client, (i) -> "cancelled:" + i, LONG_WAIT).stream()
+			.filter((request) -> !request.cancel(false))
+			.map(CompletableFuture::join)
+			.toList());
 	}
 
 	private void waitUntilTimeout(IntFunction<String> key) {

@@ -20,7 +20,6 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -28,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.Masters;
+import io.github.redlock.quorum.time.CallbackExecutor;
 import io.github.redlock.quorum.time.CallbackPool;
 import io.github.redlock.quorum.time.DaemonThreadFactory;
 import io.github.redlock.quorum.time.EventLoop;
@@ -97,7 +97,7 @@ public final class InMemoryMasters implements Masters {
 	}
 
 	@Override
-	public Executor executor() {
+	public CallbackExecutor executor() {
 		return this.callbacks;
 	}
 

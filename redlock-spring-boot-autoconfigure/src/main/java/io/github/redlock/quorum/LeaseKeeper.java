@@ -164,9 +164,10 @@ final class LeaseKeeper {
 	/**
 	 * Log a warning if less than half of the lease is left, although it is renewed.
 	 */
-	void warnIfLate(Duration left) {
+	void warnIfLate() {
+		Duration left = this.lease.remaining();
 		LockOptions options = this.lease.options();
-		if (options.renew() && !this.stopped && options.maxHold() == null
+		if (options.renew() && !this.stopped && options.maxHold() == null && !left.isZero()
 				&& left.multipliedBy(2).compareTo(options.lease()) < 0) {
 			this.quorum.renewalLogger()
 				.failed("renewal", "The lock on " + this.lease.keys() + " was not renewed in time: it expires in "

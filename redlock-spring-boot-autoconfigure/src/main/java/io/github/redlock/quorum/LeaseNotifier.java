@@ -23,12 +23,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 import io.github.redlock.LeaseScope;
 import io.github.redlock.LockBusyException;
 import io.github.redlock.RedLockListener;
+import io.github.redlock.quorum.time.CallbackExecutor;
 import io.github.redlock.quorum.time.Futures;
 import org.jspecify.annotations.Nullable;
 
@@ -45,13 +45,13 @@ final class LeaseNotifier {
 
 	private final Set<HeldLease> held = ConcurrentHashMap.newKeySet();
 
-	private final Executor callbacks;
+	private final CallbackExecutor callbacks;
 
 	private final Iterable<? extends RedLockListener> listeners;
 
 	private volatile boolean shutDown;
 
-	LeaseNotifier(Executor callbacks, Iterable<? extends RedLockListener> listeners) {
+	LeaseNotifier(CallbackExecutor callbacks, Iterable<? extends RedLockListener> listeners) {
 		this.callbacks = callbacks;
 		this.listeners = listeners;
 	}
@@ -60,7 +60,7 @@ final class LeaseNotifier {
 		return this.held;
 	}
 
-	Executor callbacks() {
+	CallbackExecutor callbacks() {
 		return this.callbacks;
 	}
 
@@ -135,7 +135,7 @@ final class LeaseNotifier {
 
 	private CompletableFuture<?> begin(Runnable callback) {
 		try {
-			return CompletableFuture.runAsync(callback, this.callbacks);
+			return CompletableFuture.runAsync(callback, this.callbacks::executeUrgent);
 		}
 		catch (RuntimeException | Error ex) {
 			// the executor rejected the task, but the loss must be reported

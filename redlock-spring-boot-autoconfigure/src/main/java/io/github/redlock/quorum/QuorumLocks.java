@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -42,6 +41,7 @@ import io.github.redlock.quorum.round.MasterWatch;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.QuorumCall;
 import io.github.redlock.quorum.round.QuorumSettings;
+import io.github.redlock.quorum.time.CallbackExecutor;
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Futures;
@@ -79,12 +79,12 @@ public final class QuorumLocks implements AutoCloseable {
 	 * @throws IllegalArgumentException if there is no master
 	 */
 	public QuorumLocks(List<? extends LockNode> nodes, QuorumSettings settings, Clocks clocks, EventLoop loop,
-			RandomGenerator random, Executor callbacks, Iterable<? extends RedLockListener> listeners,
+			RandomGenerator random, CallbackExecutor callbacks, Iterable<? extends RedLockListener> listeners,
 			QuorumObserver observer) {
 		this(Quorum.of(nodes, settings, clocks, loop, observer), random, callbacks, listeners, observer);
 	}
 
-	QuorumLocks(Quorum quorum, RandomGenerator random, Executor callbacks,
+	QuorumLocks(Quorum quorum, RandomGenerator random, CallbackExecutor callbacks,
 			Iterable<? extends RedLockListener> listeners, QuorumObserver observer) {
 		this.quorum = quorum;
 		this.loop = quorum.loop();

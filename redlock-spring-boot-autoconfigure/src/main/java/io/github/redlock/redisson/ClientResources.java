@@ -63,10 +63,7 @@ final class ClientResources {
 
 	private final ExecutorService connector;
 
-	private final CallbackPool loopCallbacks = new CallbackPool(new DaemonThreadFactory("redlock-callback"));
-
-	/** Separate, so that no burst of callers delays the report of an expired lease. */
-	private final CallbackPool otherCallbacks = new CallbackPool(new DaemonThreadFactory("redlock-callback"));
+	private final CallbackPool callbacks = new CallbackPool(new DaemonThreadFactory("redlock-callback"));
 
 	/** Whether the engine uses the thread of the connections. Confined to that thread. */
 	private boolean engineRuns;
@@ -181,13 +178,8 @@ final class ClientResources {
 		execute(this.connector, task);
 	}
 
-	/**
-	 * Run a callback. Once the resources are closed, it runs on the calling thread, since
-	 * someone may be waiting for it.
-	 * @param task the task, which may block
-	 */
-	void callBack(Runnable task) {
-		(this.eventLoops.next().inEventLoop() ? this.loopCallbacks : this.otherCallbacks).execute(task);
+	CallbackPool callbacks() {
+		return this.callbacks;
 	}
 
 	/**
@@ -216,8 +208,7 @@ final class ClientResources {
 		this.redisson.shutdown();
 		this.eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
 		// last, so that no callback runs on the event loop instead
-		this.loopCallbacks.close();
-		this.otherCallbacks.close();
+		this.callbacks.close();
 		Futures.awaitEnd(this.redisson);
 	}
 

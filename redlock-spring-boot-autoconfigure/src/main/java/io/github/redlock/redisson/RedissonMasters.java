@@ -21,11 +21,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.Masters;
 import io.github.redlock.quorum.round.QuorumSettings;
+import io.github.redlock.quorum.time.CallbackExecutor;
 import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Futures;
 import org.redisson.client.codec.StringCodec;
@@ -251,8 +251,8 @@ public final class RedissonMasters implements Masters {
 	}
 
 	@Override
-	public Executor executor() {
-		return this.resources::callBack;
+	public CallbackExecutor executor() {
+		return this.resources.callbacks();
 	}
 
 	@Override

@@ -31,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class MassReleaseTests {
 
-	private static final int LEASES = 4000;
+	private static final int LEASES = 20_000;
 
 	private final PausedWorld world = new PausedWorld();
 
@@ -40,13 +40,35 @@ class MassReleaseTests {
 	@Test
 	void releasesThatTakeLongerThanALeaseDoNotDelayItsRenewal() {
 		Lease renewed = acquire("renewed", Duration.ofSeconds(1));
-		List<Lease> many = IntStream.range(0, LEASES).mapToObj((i) -> acquire("many:" + i, PausedWorld.LEASE)).toList();
-		this.world.slowDownMaster(Duration.ofMillis(2000).dividedBy(LEASES));
+		List<Lease> many = acquireManyAndSlowDown();
 		List<CompletableFuture<Void>> releases = many.stream().map(Lease::closeAsync).toList();
 		this.world.run(Duration.ofSeconds(3));
 		assertThat(renewed.isValid()).isTrue();
 		assertThat(releases).allMatch(CompletableFuture::isDone);
 		assertThat(many).allMatch((lease) -> this.world.holder(lease.keys().get(0)) == null);
+	}
+
+	@Test
+	void aLockThatWasJustClosedIsNotBusy() {
+		acquireManyAndSlowDown().subList(0, 700).forEach(Lease::closeAsync);
+		CompletableFuture<Lease> again = this.locks.acquireAsync(List.of("many:699"),
+				new LockOptions(PausedWorld.LEASE, Duration.ZERO));
+		this.world.run(Duration.ofSeconds(1));
+		assertThat(again).isCompleted();
+	}
+
+	@Test
+	void theShutdownSendsAllWaitingReleases() {
+		List<Lease> many = acquireManyAndSlowDown();
+		many.forEach(Lease::closeAsync);
+		this.locks.close();
+		assertThat(many).allMatch((lease) -> this.world.holder(lease.keys().get(0)) == null);
+	}
+
+	private List<Lease> acquireManyAndSlowDown() {
+		List<Lease> many = IntStream.range(0, LEASES).mapToObj((i) -> acquire("many:" + i, PausedWorld.LEASE)).toList();
+		this.world.slowDownMaster(Duration.ofSeconds(2).dividedBy(LEASES));
+		return many;
 	}
 
 	private Lease acquire(String key, Duration lease) {

@@ -23,8 +23,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.PriorityQueue;
+import java.util.NavigableSet;
 import java.util.Random;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntConsumer;
@@ -51,7 +52,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	private static final QuorumSettings SETTINGS = new QuorumSettings(Duration.ofMillis(50), Duration.ofMillis(5),
 			Duration.ofMillis(100), LEASE);
 
-	private final PriorityQueue<Task> tasks = new PriorityQueue<>(
+	private final NavigableSet<Task> tasks = new TreeSet<>(
 			Comparator.comparingLong(Task::at).thenComparingLong(Task::number));
 
 	private final LockTable table = new LockTable(() -> this.nanos / 1_000, this::publish);
@@ -188,8 +189,8 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	 */
 	void run(Duration time) {
 		long end = this.nanos + time.toNanos();
-		for (Task task = this.tasks.peek(); task != null && task.at <= end; task = this.tasks.peek()) {
-			this.tasks.remove(task);
+		while (!this.tasks.isEmpty() && this.tasks.first().at <= end) {
+			Task task = this.tasks.pollFirst();
 			this.nanos = Math.max(this.nanos, task.at);
 			task.code.run();
 		}

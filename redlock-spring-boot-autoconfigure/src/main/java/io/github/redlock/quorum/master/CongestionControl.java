@@ -62,10 +62,11 @@ final class CongestionControl {
 
 	/**
 	 * Return how many messages may be unanswered.
+	 * @param backlog whether more releases wait than the master can soon execute
 	 */
-	int window() {
+	int window(boolean backlog) {
 		boolean high = this.latency > this.nodeTimeout / HIGH_LATENCY_DIVISOR;
-		int window = (high && !this.overloaded.getAsBoolean()) ? HIGH_LATENCY_WINDOW : WINDOW;
+		int window = (high && !backlog && !this.overloaded.getAsBoolean()) ? HIGH_LATENCY_WINDOW : WINDOW;
 		return this.unlimited ? Integer.MAX_VALUE : window;
 	}
 

@@ -184,7 +184,7 @@ public final class Master implements MasterChannel.Listener {
 			this.loop.execute(() -> callback.accept(true));
 			return;
 		}
-		this.channel.sendUrgent(request, () -> this.node.release(request, unanswered, stayQueued), (held, failure) -> {
+		this.channel.sendRelease(request, () -> this.node.release(request, unanswered, stayQueued), (held, failure) -> {
 			if (held != null) {
 				this.pendingReleases.confirmed(request.owner());
 			}

@@ -58,6 +58,9 @@ final class MasterChannel {
 	/** Divides the node timeout into the intervals at which timeouts are checked. */
 	private static final int CHECKS_PER_TIMEOUT = 5;
 
+	/** If so many urgent requests wait, further releases form a backlog. */
+	private static final int MAX_URGENT = 512;
+
 	private final LockNode node;
 
 	private final long nodeTimeout;
@@ -72,8 +75,13 @@ final class MasterChannel {
 
 	private final Queue<Request<?>> urgent = new ArrayDeque<>();
 
+	private final Queue<Request<?>> releaseBacklog = new ArrayDeque<>();
+
 	/** The requests that are not urgent, by their owner. */
 	private final Map<String, Request<?>> ordinary = new LinkedHashMap<>();
+
+	private final List<Collection<Request<?>>> queues = List.of(this.urgent, this.releaseBacklog,
+			this.ordinary.values());
 
 	private final Deque<Message> unanswered = new ArrayDeque<>();
 
@@ -112,6 +120,17 @@ final class MasterChannel {
 	}
 
 	/**
+	 * Send a release like {@link #sendUrgent}, but let renewals overtake a backlog.
+	 */
+	<T> void sendRelease(LockRequest request, Supplier<CompletionStage<T>> operation,
+			BiConsumer<@Nullable T, @Nullable Throwable> callback) {
+		boolean fits = this.releaseBacklog.isEmpty() && this.urgent.size() < MAX_URGENT;
+		(fits ? this.urgent : this.releaseBacklog)
+			.add(new Request<>(request, operation, callback, request.lease().toNanos()));
+		scheduleFlush();
+	}
+
+	/**
 	 * Send the request of a new owner after all others, otherwise like
 	 * {@link #sendUrgent}.
 	 */
@@ -144,7 +163,7 @@ final class MasterChannel {
 
 	// only from the heads of the queues: an outdated request further back may be sent
 	private void drop(String reason, Predicate<Request<?>> condition) {
-		for (Collection<Request<?>> queue : List.of(this.urgent, this.ordinary.values())) {
+		for (Collection<Request<?>> queue : this.queues) {
 			for (Iterator<Request<?>> waiting = queue.iterator(); waiting.hasNext();) {
 				Request<?> request = waiting.next();
 				if (!condition.test(request)) {
@@ -176,10 +195,14 @@ final class MasterChannel {
 
 	// after the tasks that are already waiting, so that their requests travel together
 	private void scheduleFlush() {
-		if (!this.flushScheduled && !(this.urgent.isEmpty() && this.ordinary.isEmpty())) {
+		if (!this.flushScheduled && hasWaitingRequests()) {
 			this.loop.execute(this::flush);
 			this.flushScheduled = true;
 		}
+	}
+
+	private boolean hasWaitingRequests() {
+		return !(this.urgent.isEmpty() && this.releaseBacklog.isEmpty() && this.ordinary.isEmpty());
 	}
 
 	private void flush() {
@@ -189,14 +212,13 @@ final class MasterChannel {
 		}
 		long now = this.clocks.nanoTime();
 		drop("the request waited for too long", (request) -> now - request.deadline > 0);
-		while (this.unanswered.size() < this.congestion.window()
-				&& !(this.urgent.isEmpty() && this.ordinary.isEmpty())) {
+		while (this.unanswered.size() < this.congestion.window(!this.releaseBacklog.isEmpty())
+				&& hasWaitingRequests()) {
 			if (!this.checkScheduled) {
 				this.updated = now;
 			}
 			Message message = new Message(now);
-			message.fill(this.urgent.iterator());
-			message.fill(this.ordinary.values().iterator());
+			this.queues.forEach((queue) -> message.fill(queue.iterator()));
 			this.unanswered.add(message);
 			scheduleCheck();
 			this.node.batch(() -> message.requests.forEach((request) -> request.send(message)));

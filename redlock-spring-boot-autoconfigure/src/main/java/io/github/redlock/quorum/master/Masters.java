@@ -17,8 +17,8 @@
 package io.github.redlock.quorum.master;
 
 import java.util.List;
-import java.util.concurrent.Executor;
 
+import io.github.redlock.quorum.time.CallbackExecutor;
 import io.github.redlock.quorum.time.EventLoop;
 
 /**
@@ -41,7 +41,7 @@ public interface Masters extends AutoCloseable {
 	/**
 	 * Return the executor for callbacks that depend on a lock.
 	 */
-	Executor executor();
+	CallbackExecutor executor();
 
 	/**
 	 * Close all connections and stop all threads.

@@ -16,9 +16,9 @@
 
 package io.github.redlock.quorum.time;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionHandler;
 import java.util.concurrent.SynchronousQueue;
@@ -29,13 +29,15 @@ import java.util.concurrent.TimeUnit;
 /**
  * Runs callbacks on as many threads as necessary, since one may wait for another.
  * <p>
- * A helper thread starts these threads. {@link Thread#start()} blocks until the new
- * thread is running, which takes milliseconds on a busy machine. A burst of callbacks
- * would otherwise keep the event loop or the timer from renewing leases.
+ * Helper threads start these threads. {@link Thread#start()} blocks until the new thread
+ * is running, which takes milliseconds on a busy machine. A burst of callbacks would
+ * otherwise keep the event loop or the timer from renewing leases.
  */
-public final class CallbackPool implements Executor {
+public final class CallbackPool implements CallbackExecutor {
 
 	private static final long IDLE_SECONDS = 1;
+
+	private static final long RETRY_MILLIS = 10;
 
 	/** After the shutdown, someone may still be waiting for a callback. */
 	private static final RejectedExecutionHandler RUN_ON_CALLER = (task, closed) -> task.run();
@@ -46,40 +48,84 @@ public final class CallbackPool implements Executor {
 
 	private final ThreadPoolExecutor helper;
 
+	private final ThreadPoolExecutor urgentHelper;
+
 	public CallbackPool(ThreadFactory threads) {
 		this.workers = new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, this.toIdleWorker,
 				threads, RUN_ON_CALLER);
-		this.helper = new ThreadPoolExecutor(1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads,
-				RUN_ON_CALLER);
-		this.helper.allowCoreThreadTimeOut(true);
+		this.helper = helper(threads);
+		this.urgentHelper = helper(threads);
+	}
+
+	private static ThreadPoolExecutor helper(ThreadFactory threads) {
+		ThreadPoolExecutor helper = new ThreadPoolExecutor(1, 1, IDLE_SECONDS, TimeUnit.SECONDS,
+				new LinkedBlockingQueue<>(), threads, RUN_ON_CALLER);
+		helper.allowCoreThreadTimeOut(true);
+		return helper;
 	}
 
 	@Override
 	public void execute(Runnable callback) {
 		if (!this.toIdleWorker.offer(callback)) {
-			this.helper.execute(() -> startWorker(callback));
+			this.helper.execute(() -> awaitWorker(callback));
 		}
 	}
 
-	private void startWorker(Runnable callback) {
-		try {
-			this.workers.execute(callback);
+	@Override
+	public void executeUrgent(Runnable callback) {
+		if (!this.toIdleWorker.offer(callback)) {
+			this.urgentHelper.execute(() -> {
+				if (!tryStartWorker(callback)) {
+					callback.run();
+				}
+			});
 		}
-		catch (OutOfMemoryError ex) {
-			// no further thread is available, but the callback must not be lost
+	}
+
+	// on the helper itself, a callback that waits for another one would block it forever
+	private void awaitWorker(Runnable callback) {
+		try {
+			while (!tryStartWorker(callback)) {
+				if (this.toIdleWorker.offer(callback, RETRY_MILLIS, TimeUnit.MILLISECONDS)) {
+					return;
+				}
+				if (this.helper.isShutdown()) {
+					callback.run();
+					return;
+				}
+			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
 			callback.run();
 		}
 	}
 
+	private boolean tryStartWorker(Runnable callback) {
+		try {
+			this.workers.execute(callback);
+			return true;
+		}
+		catch (OutOfMemoryError ex) {
+			// the system has no further thread at the moment
+			return false;
+		}
+	}
+
 	/**
-	 * Wait for a limited time until the callbacks have run. Later ones run on the calling
-	 * thread.
+	 * Start all waiting callbacks, and wait for a limited time until they have run. Later
+	 * ones run on the calling thread.
 	 */
 	public void close() {
-		for (ThreadPoolExecutor executor : List.of(this.helper, this.workers)) {
-			executor.shutdown();
-			Futures.awaitEnd(executor);
+		for (ThreadPoolExecutor each : List.of(this.urgentHelper, this.helper)) {
+			each.shutdown();
+			List<Runnable> waiting = new ArrayList<>();
+			each.getQueue().drainTo(waiting);
+			waiting.forEach(Runnable::run);
+			Futures.awaitEnd(each);
 		}
+		this.workers.shutdown();
+		Futures.awaitEnd(this.workers);
 	}
 
 }

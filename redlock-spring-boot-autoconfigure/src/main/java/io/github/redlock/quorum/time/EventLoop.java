@@ -42,15 +42,17 @@ public final class EventLoop implements Executor, Timer {
 	/** After so many tasks, the thread may do other work, such as reading replies. */
 	private static final int MAX_TASKS_IN_A_ROW = 256;
 
-	private static final int MAX_CALLERS_IN_LINE = 128;
-
-	private static final int MAX_RELEASES_IN_PROGRESS = 512;
+	/** So many releases and tasks of callers may be among the other tasks. */
+	private static final int MAX_PORTION = 128;
 
 	private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
-	private final Gate callers = new Gate(MAX_CALLERS_IN_LINE);
+	private final Queue<Runnable> releases = new ConcurrentLinkedQueue<>();
 
-	private final Gate releases = new Gate(MAX_RELEASES_IN_PROGRESS);
+	private final Queue<Runnable> callers = new ConcurrentLinkedQueue<>();
+
+	/** The size of both queues. */
+	private final AtomicInteger backlog = new AtomicInteger();
 
 	private final AtomicBoolean running = new AtomicBoolean();
 
@@ -81,10 +83,21 @@ public final class EventLoop implements Executor, Timer {
 	 * of callers arrive, retry or give up at once.
 	 */
 	public void executeForCaller(Runnable task) {
-		this.callers.enter(() -> {
-			this.callers.leave();
-			task.run();
-		});
+		executeInPortions(this.callers, task);
+	}
+
+	private void executeInPortions(Queue<Runnable> queue, Runnable task) {
+		queue.add(task);
+		if (this.backlog.getAndIncrement() < MAX_PORTION) {
+			execute(this::runFromBacklog);
+		}
+	}
+
+	private void runFromBacklog() {
+		if (this.backlog.decrementAndGet() >= MAX_PORTION) {
+			execute(this::runFromBacklog);
+		}
+		(this.releases.isEmpty() ? this.callers : this.releases).remove().run();
 	}
 
 	/**
@@ -96,14 +109,13 @@ public final class EventLoop implements Executor, Timer {
 	}
 
 	/**
-	 * Begin an operation that releases locks, after all earlier ones. Only some are in
-	 * progress at a time, so that renewals do not queue behind thousands of them.
+	 * Begin an operation that releases locks. Like the tasks of callers, these join the
+	 * other tasks in portions, but before them.
 	 * @return a future of its result, which completes on this loop
 	 */
 	public <T extends @Nullable Object> CompletableFuture<T> submitRelease(Supplier<CompletionStage<T>> operation) {
-		CompletableFuture<T> result = Futures.done().thenComposeAsync((begun) -> operation.get(), this.releases::enter);
-		result.whenComplete((value, failure) -> this.releases.leave());
-		return result;
+		return Futures.done()
+			.thenComposeAsync((begun) -> operation.get(), (task) -> executeInPortions(this.releases, task));
 	}
 
 	/**
@@ -112,7 +124,8 @@ public final class EventLoop implements Executor, Timer {
 	 */
 	@Override
 	public Cancellable schedule(Runnable task, Duration delay) {
-		return schedule(task, delay, this);
+		// behind the replies that have arrived, which the thread reads between two turns
+		return schedule(task, delay, (due) -> this.thread.execute(() -> this.thread.execute(() -> execute(due))));
 	}
 
 	/**
@@ -129,9 +142,7 @@ public final class EventLoop implements Executor, Timer {
 				task.run();
 			}
 		};
-		// behind the replies that have arrived, which the thread reads between two turns
-		Runnable due = () -> this.thread.execute(() -> this.thread.execute(() -> queue.execute(unlessCancelled)));
-		Cancellable timeout = this.timer.schedule(due, delay);
+		Cancellable timeout = this.timer.schedule(() -> queue.execute(unlessCancelled), delay);
 		return () -> {
 			cancelled.set(true);
 			timeout.cancel();
@@ -173,41 +184,6 @@ public final class EventLoop implements Executor, Timer {
 				start();
 			}
 		}
-	}
-
-	/**
-	 * A semaphore whose waiting tasks join the loop in order. It blocks no thread.
-	 */
-	private final class Gate {
-
-		private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
-
-		/** The tasks that are waiting, or have not left yet. */
-		private final AtomicInteger count = new AtomicInteger();
-
-		private final int permits;
-
-		Gate(int permits) {
-			this.permits = permits;
-		}
-
-		void enter(Runnable task) {
-			this.waiting.add(task);
-			if (this.count.getAndIncrement() < this.permits) {
-				admitNext();
-			}
-		}
-
-		void leave() {
-			if (this.count.decrementAndGet() >= this.permits) {
-				admitNext();
-			}
-		}
-
-		private void admitNext() {
-			execute(() -> this.waiting.remove().run());
-		}
-
 	}
 
 }

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Tests for {@link CallbackPool}.
@@ -38,10 +39,15 @@ class CallbackPoolTests {
 	/** For each thread of the pool, the thread that has started it. */
 	private final List<Thread> starters = new CopyOnWriteArrayList<>();
 
-	private volatile int maxThreads = Integer.MAX_VALUE;
+	private final Thread caller = Thread.currentThread();
+
+	private final AtomicInteger failedStarts = new AtomicInteger();
+
+	private volatile boolean workersCanStart = true;
 
 	private final CallbackPool pool = new CallbackPool((task) -> {
-		if (this.starters.size() >= this.maxThreads) {
+		if (!this.workersCanStart && Thread.currentThread() != this.caller) {
+			this.failedStarts.incrementAndGet();
 			throw new OutOfMemoryError("unable to create native thread");
 		}
 		this.starters.add(Thread.currentThread());
@@ -70,20 +76,33 @@ class CallbackPoolTests {
 	}
 
 	@Test
-	void runsACallbackEvenIfNoWorkerCanBeStarted() throws Exception {
-		this.maxThreads = 1;
-		assertThat(CompletableFuture.supplyAsync(Thread::currentThread, this.pool).get(30, TimeUnit.SECONDS))
-			.isNotSameAs(Thread.currentThread());
+	void aCallbackWaitsUntilAWorkerCanBeStarted() throws Exception {
+		this.workersCanStart = false;
+		CompletableFuture<String> outer = CompletableFuture
+			.supplyAsync(() -> CompletableFuture.supplyAsync(() -> "inner", this.pool).join(), this.pool);
+		await().until(() -> this.failedStarts.get() > 1);
+		this.workersCanStart = true;
+		assertThat(outer.get(30, TimeUnit.SECONDS)).isEqualTo("inner");
 	}
 
 	@Test
-	void closingAwaitsEarlierCallbacks() {
+	void anUrgentCallbackWaitsNeitherForOthersNorForAWorker() throws Exception {
+		this.workersCanStart = false;
+		CompletableFuture<Void> ordinary = CompletableFuture.runAsync(Thread::onSpinWait, this.pool);
+		CompletableFuture.runAsync(Thread::onSpinWait, this.pool::executeUrgent).get(30, TimeUnit.SECONDS);
+		assertThat(ordinary).isNotDone();
+	}
+
+	@Test
+	void closingLosesNoCallbackEvenOnAnInterruptedThread() {
 		AtomicInteger ran = new AtomicInteger();
-		for (int i = 0; i < 10; i++) {
+		for (int i = 0; i < CALLBACKS; i++) {
 			this.pool.execute(ran::incrementAndGet);
 		}
+		Thread.currentThread().interrupt();
 		this.pool.close();
-		assertThat(ran).hasValue(10);
+		assertThat(Thread.interrupted()).isTrue();
+		await().until(() -> ran.get() == CALLBACKS);
 	}
 
 	@Test

@@ -105,6 +105,18 @@ class EventLoopTests {
 	}
 
 	@Test
+	void aBurstOfReleasesRunsBeforeCallersButDoesNotDelayOtherTasks() {
+		this.loop.executeForCaller(() -> this.ran.add("caller"));
+		for (int i = 0; i < 100_000; i++) {
+			this.loop.submitRelease(() -> CompletableFuture.completedStage(this.ran.add("release")));
+		}
+		this.loop.execute(() -> this.ran.add("renewal"));
+		runThread();
+		assertThat(this.ran).hasSize(100_002).last().isEqualTo("caller");
+		assertThat(this.ran.indexOf("renewal")).isLessThan(1000);
+	}
+
+	@Test
 	void aFewCallersKeepTheirOrderAmongOtherTasks() {
 		this.loop.execute(() -> this.ran.add("release"));
 		this.loop.executeForCaller(() -> this.ran.add("caller"));
