@@ -223,7 +223,7 @@ public final class QuorumLocks implements AutoCloseable {
 		return Futures.continuedOn(call, this.notifier.callbacks());
 	}
 
-	// behind the releases that have been requested
+	// begins after the releases that have been requested
 	private CompletableFuture<Integer> askAll(BiConsumer<Master, Consumer<@Nullable Boolean>> question) {
 		return this.loop
 			.submitRelease(() -> new QuorumCall(this.quorum, question).allAnswered().thenApply(QuorumCall::yes));
@@ -304,19 +304,23 @@ public final class QuorumLocks implements AutoCloseable {
 		this.closed = true;
 		// an interrupted thread would not wait, and the releases would be lost
 		boolean interrupted = Thread.interrupted();
-		await(CompletableFuture.runAsync(() -> {
+		await(afterReleases(() -> {
 			this.watch.close();
 			this.context.callers().all().toList().forEach(QuorumLocks::shutDown);
-		}, this.loop));
+		}));
 		awaitEnd(this.notifier.held().stream().filter(HeldLease::isDelivered).toList());
 		this.notifier.shutDown();
 		await(askAll(Master::drain));
 		// one of the last replies may have revealed a new master
 		await(askAll((master, answer) -> master.votingRight().quarantineIfScheduled(answer)));
-		this.loop.execute(() -> this.quorum.masters().forEach(Master::close));
+		afterReleases(() -> this.quorum.masters().forEach(Master::close));
 		if (interrupted) {
 			Thread.currentThread().interrupt();
 		}
+	}
+
+	private CompletableFuture<Void> afterReleases(Runnable task) {
+		return this.loop.submitRelease(() -> Futures.done().thenRun(task));
 	}
 
 	private void awaitEnd(List<HeldLease> leases) {

@@ -62,7 +62,7 @@ final class CongestionControl {
 
 	/**
 	 * Return how many messages may be unanswered.
-	 * @param backlog whether more releases wait than the master can soon execute
+	 * @param backlog whether the next message would begin with a backlog of releases
 	 */
 	int window(boolean backlog) {
 		boolean high = this.latency > this.nodeTimeout / HIGH_LATENCY_DIVISOR;

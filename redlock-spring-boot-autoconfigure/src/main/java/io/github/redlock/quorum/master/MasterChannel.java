@@ -120,7 +120,7 @@ final class MasterChannel {
 	}
 
 	/**
-	 * Send a release like {@link #sendUrgent}, but let renewals overtake a backlog.
+	 * Send a release like {@link #sendUrgent}, but last among them in a backlog.
 	 */
 	<T> void sendRelease(LockRequest request, Supplier<CompletionStage<T>> operation,
 			BiConsumer<@Nullable T, @Nullable Throwable> callback) {
@@ -212,7 +212,7 @@ final class MasterChannel {
 		}
 		long now = this.clocks.nanoTime();
 		drop("the request waited for too long", (request) -> now - request.deadline > 0);
-		while (this.unanswered.size() < this.congestion.window(!this.releaseBacklog.isEmpty())
+		while (this.unanswered.size() < this.congestion.window(this.urgent.isEmpty() && !this.releaseBacklog.isEmpty())
 				&& hasWaitingRequests()) {
 			if (!this.checkScheduled) {
 				this.updated = now;

@@ -25,6 +25,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Runs callbacks on as many threads as necessary, since one may wait for another.
@@ -38,6 +39,8 @@ public final class CallbackPool implements CallbackExecutor {
 	private static final long IDLE_SECONDS = 1;
 
 	private static final long RETRY_MILLIS = 10;
+
+	private static final int MAX_RETRIES = 100;
 
 	/** After the shutdown, someone may still be waiting for a callback. */
 	private static final RejectedExecutionHandler RUN_ON_CALLER = (task, closed) -> task.run();
@@ -67,37 +70,25 @@ public final class CallbackPool implements CallbackExecutor {
 	@Override
 	public void execute(Runnable callback) {
 		if (!this.toIdleWorker.offer(callback)) {
-			this.helper.execute(() -> awaitWorker(callback));
+			this.helper.execute(() -> start(callback, MAX_RETRIES));
 		}
 	}
 
 	@Override
 	public void executeUrgent(Runnable callback) {
 		if (!this.toIdleWorker.offer(callback)) {
-			this.urgentHelper.execute(() -> {
-				if (!tryStartWorker(callback)) {
-					callback.run();
-				}
-			});
+			this.urgentHelper.execute(() -> start(callback, 0));
 		}
 	}
 
-	// on the helper itself, a callback that waits for another one would block it forever
-	private void awaitWorker(Runnable callback) {
-		try {
-			while (!tryStartWorker(callback)) {
-				if (this.toIdleWorker.offer(callback, RETRY_MILLIS, TimeUnit.MILLISECONDS)) {
-					return;
-				}
-				if (this.helper.isShutdown()) {
-					callback.run();
-					return;
-				}
+	private void start(Runnable callback, int retries) {
+		for (int left = retries; !tryStartWorker(callback); left--) {
+			if (left == 0 || this.helper.isShutdown()) {
+				// the last resort, since it blocks the helper
+				callback.run();
+				return;
 			}
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-			callback.run();
+			LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
 		}
 	}
 

@@ -42,7 +42,7 @@ public final class EventLoop implements Executor, Timer {
 	/** After so many tasks, the thread may do other work, such as reading replies. */
 	private static final int MAX_TASKS_IN_A_ROW = 256;
 
-	/** So many releases and tasks of callers may be among the other tasks. */
+	/** How many of {@code releases} and {@code callers} wait in {@code tasks}. */
 	private static final int MAX_PORTION = 128;
 
 	private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
@@ -51,7 +51,7 @@ public final class EventLoop implements Executor, Timer {
 
 	private final Queue<Runnable> callers = new ConcurrentLinkedQueue<>();
 
-	/** The size of both queues. */
+	/** The number of {@code releases} and {@code callers}. */
 	private final AtomicInteger backlog = new AtomicInteger();
 
 	private final AtomicBoolean running = new AtomicBoolean();
@@ -109,8 +109,8 @@ public final class EventLoop implements Executor, Timer {
 	}
 
 	/**
-	 * Begin an operation that releases locks. Like the tasks of callers, these join the
-	 * other tasks in portions, but before them.
+	 * Begin an operation that releases locks. It runs as with {@link #executeForCaller},
+	 * but before the waiting tasks of callers.
 	 * @return a future of its result, which completes on this loop
 	 */
 	public <T extends @Nullable Object> CompletableFuture<T> submitRelease(Supplier<CompletionStage<T>> operation) {
@@ -124,15 +124,19 @@ public final class EventLoop implements Executor, Timer {
 	 */
 	@Override
 	public Cancellable schedule(Runnable task, Duration delay) {
-		// behind the replies that have arrived, which the thread reads between two turns
-		return schedule(task, delay, (due) -> this.thread.execute(() -> this.thread.execute(() -> execute(due))));
+		return schedule(task, delay, this::executeAfterReplies);
 	}
 
 	/**
 	 * Schedule a task that runs as with {@link #executeForCaller}.
 	 */
 	public Cancellable scheduleForCaller(Runnable task, Duration delay) {
-		return schedule(task, delay, this::executeForCaller);
+		return schedule(task, delay, (due) -> executeForCaller(() -> executeAfterReplies(due)));
+	}
+
+	// the thread reads the replies that have arrived between two turns
+	private void executeAfterReplies(Runnable task) {
+		this.thread.execute(() -> this.thread.execute(() -> execute(task)));
 	}
 
 	private Cancellable schedule(Runnable task, Duration delay, Executor queue) {

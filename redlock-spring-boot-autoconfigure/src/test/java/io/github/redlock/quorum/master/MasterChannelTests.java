@@ -198,6 +198,24 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 	}
 
 	@Test
+	void renewalsOvertakeABacklogOfReleasesAndKeepTheWindowOfADistantMaster() {
+		send("distant");
+		pass(40);
+		answer();
+		this.loop.execute(() -> {
+			for (int i = 0; i < 2000; i++) {
+				this.channel.sendRelease(request("release", 1), () -> sent("release"), (answer, failure) -> {
+				});
+			}
+		});
+		int before = this.messages.size();
+		assertThat(before).isLessThan(20);
+		sendFirst("renewal");
+		assertThat(this.messages).hasSize(before + 1);
+		assertThat(this.messages.get(before)).startsWith("renewal", "release");
+	}
+
+	@Test
 	void requestsThatAreMadeWhileTheLoopIsBusyTravelTogether() {
 		this.loop.execute(() -> List.of("a", "b", "c").forEach(this::send));
 		assertThat(this.messages).containsExactly(List.of("a", "b", "c"));

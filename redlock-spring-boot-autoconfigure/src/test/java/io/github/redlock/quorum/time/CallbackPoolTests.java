@@ -86,6 +86,13 @@ class CallbackPoolTests {
 	}
 
 	@Test
+	void theHelperRunsACallbackIfNoWorkerCanBeStartedForLong() throws Exception {
+		this.workersCanStart = false;
+		assertThat(CompletableFuture.supplyAsync(Thread::currentThread, this.pool).get(30, TimeUnit.SECONDS))
+			.isNotSameAs(this.caller);
+	}
+
+	@Test
 	void anUrgentCallbackWaitsNeitherForOthersNorForAWorker() throws Exception {
 		this.workersCanStart = false;
 		CompletableFuture<Void> ordinary = CompletableFuture.runAsync(Thread::onSpinWait, this.pool);

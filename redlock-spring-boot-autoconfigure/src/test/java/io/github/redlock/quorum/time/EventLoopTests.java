@@ -30,6 +30,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -133,9 +135,11 @@ class EventLoopTests {
 		assertThat(this.thread).hasSize(1);
 	}
 
-	@Test
-	void aTimeoutDoesNotOvertakeRepliesThatHaveArrived() {
-		this.loop.schedule(() -> this.ran.add("timeout"), Duration.ZERO);
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void aTimeoutDoesNotOvertakeRepliesThatHaveArrived(boolean ofCaller) {
+		Timer timer = ofCaller ? this.loop::scheduleForCaller : this.loop;
+		timer.schedule(() -> this.ran.add("timeout"), Duration.ZERO);
 		this.loop.execute(() -> {
 			this.timeouts.remove().run();
 			this.thread.add(() -> this.loop.execute(() -> this.ran.add("reply")));
