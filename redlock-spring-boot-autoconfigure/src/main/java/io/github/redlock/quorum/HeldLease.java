@@ -261,7 +261,7 @@ final class HeldLease implements Lease {
 			}
 		}
 		if (isValid()) {
-			this.quorum.loop().execute(() -> this.keeper.warnIfLate());
+			this.quorum.loop().execute(this.keeper::warnIfLate);
 			return;
 		}
 		lose();

@@ -22,7 +22,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -40,7 +39,8 @@ import org.redisson.client.protocol.RedisCommands;
 enum LockScript {
 
 	/** Executes operations on locks, which a {@link ScriptCall} combines. */
-	LOCKS(new RedisCommand<>("EVAL", (reply) -> lines((byte[]) reply))),
+	LOCKS(new RedisCommand<>("EVAL",
+			(lines) -> List.of(new String((byte[]) lines, StandardCharsets.UTF_8).split("\n")))),
 
 	/** Returns the locks among a bounded number of keys. */
 	SCAN(RedisCommands.EVAL_LIST),
@@ -76,17 +76,6 @@ enum LockScript {
 		this.digest = digest(this.text).getBytes(StandardCharsets.US_ASCII);
 		this.eval = eval;
 		this.evalSha = new RedisCommand<>(eval, "EVALSHA");
-	}
-
-	private static List<String> lines(byte[] text) {
-		List<String> lines = new ArrayList<>();
-		for (int start = 0, end = 0; end <= text.length; end++) {
-			if (end == text.length || text[end] == '\n') {
-				lines.add(new String(text, start, end - start, StandardCharsets.UTF_8));
-				start = end + 1;
-			}
-		}
-		return lines;
 	}
 
 	// the scripts return 0 for false

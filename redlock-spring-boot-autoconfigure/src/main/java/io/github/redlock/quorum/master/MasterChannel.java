@@ -120,7 +120,7 @@ final class MasterChannel {
 	}
 
 	/**
-	 * Send a release like {@link #sendUrgent}, but last among them in a backlog.
+	 * Send a release as an urgent request, or behind all urgent ones if too many wait.
 	 */
 	<T> void sendRelease(LockRequest request, Supplier<CompletionStage<T>> operation,
 			BiConsumer<@Nullable T, @Nullable Throwable> callback) {
