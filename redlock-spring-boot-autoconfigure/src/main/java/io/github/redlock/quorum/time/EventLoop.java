@@ -25,7 +25,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
@@ -42,17 +41,9 @@ public final class EventLoop implements Executor, Timer {
 	/** After so many tasks, the thread may do other work, such as reading replies. */
 	private static final int MAX_TASKS_IN_A_ROW = 256;
 
-	/** How many of {@code releases} and {@code callers} wait in {@code tasks}. */
-	private static final int MAX_PORTION = 128;
-
 	private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
-	private final Queue<Runnable> releases = new ConcurrentLinkedQueue<>();
-
-	private final Queue<Runnable> callers = new ConcurrentLinkedQueue<>();
-
-	/** The number of {@code releases} and {@code callers}. */
-	private final AtomicInteger backlog = new AtomicInteger();
+	private final Throttle throttle = new Throttle(this);
 
 	private final AtomicBoolean running = new AtomicBoolean();
 
@@ -78,26 +69,11 @@ public final class EventLoop implements Executor, Timer {
 	}
 
 	/**
-	 * Run a task for a caller that does not hold its lock yet. Only some of them join the
-	 * other tasks at a time. Renewals and replies are therefore not delayed if thousands
-	 * of callers arrive, retry or give up at once.
+	 * Run a task for a caller that does not hold its lock yet. If thousands of callers
+	 * arrive, retry or give up at once, a {@link Throttle} lets other tasks overtake.
 	 */
 	public void executeForCaller(Runnable task) {
-		executeInPortions(this.callers, task);
-	}
-
-	private void executeInPortions(Queue<Runnable> queue, Runnable task) {
-		queue.add(task);
-		if (this.backlog.getAndIncrement() < MAX_PORTION) {
-			execute(this::runFromBacklog);
-		}
-	}
-
-	private void runFromBacklog() {
-		if (this.backlog.decrementAndGet() >= MAX_PORTION) {
-			execute(this::runFromBacklog);
-		}
-		(this.releases.isEmpty() ? this.callers : this.releases).remove().run();
+		this.throttle.executeForCaller(task);
 	}
 
 	/**
@@ -109,13 +85,12 @@ public final class EventLoop implements Executor, Timer {
 	}
 
 	/**
-	 * Begin an operation that releases locks. It runs as with {@link #executeForCaller},
-	 * but before the waiting tasks of callers.
+	 * Begin an operation that releases locks. It is throttled like the tasks of
+	 * {@link #executeForCaller}, but overtakes those that the throttle holds back.
 	 * @return a future of its result, which completes on this loop
 	 */
 	public <T extends @Nullable Object> CompletableFuture<T> submitRelease(Supplier<CompletionStage<T>> operation) {
-		return Futures.done()
-			.thenComposeAsync((begun) -> operation.get(), (task) -> executeInPortions(this.releases, task));
+		return Futures.done().thenComposeAsync((begun) -> operation.get(), this.throttle::executeRelease);
 	}
 
 	/**
@@ -134,7 +109,8 @@ public final class EventLoop implements Executor, Timer {
 		return schedule(task, delay, (due) -> executeForCaller(() -> executeAfterReplies(due)));
 	}
 
-	// the thread reads the replies that have arrived between two turns
+	// The thread reads its connections between two turns. The first turn may have begun
+	// before a reply arrived, so only the second one is sure to follow it.
 	private void executeAfterReplies(Runnable task) {
 		this.thread.execute(() -> this.thread.execute(() -> execute(task)));
 	}

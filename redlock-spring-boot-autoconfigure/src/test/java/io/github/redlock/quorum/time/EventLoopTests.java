@@ -108,23 +108,24 @@ class EventLoopTests {
 
 	@Test
 	void aBurstOfReleasesRunsBeforeCallersButDoesNotDelayOtherTasks() {
-		this.loop.executeForCaller(() -> this.ran.add("caller"));
+		IntStream.range(0, 1000).forEach((i) -> this.loop.executeForCaller(() -> this.ran.add("caller")));
 		for (int i = 0; i < 100_000; i++) {
 			this.loop.submitRelease(() -> CompletableFuture.completedStage(this.ran.add("release")));
 		}
 		this.loop.execute(() -> this.ran.add("renewal"));
 		runThread();
-		assertThat(this.ran).hasSize(100_002).last().isEqualTo("caller");
+		assertThat(this.ran).hasSize(101_001).last().isEqualTo("caller");
 		assertThat(this.ran.indexOf("renewal")).isLessThan(1000);
 	}
 
 	@Test
-	void aFewCallersKeepTheirOrderAmongOtherTasks() {
-		this.loop.execute(() -> this.ran.add("release"));
+	void aFewCallersAndReleasesKeepTheirOrderAmongOtherTasks() {
+		this.loop.execute(() -> this.ran.add("reply"));
 		this.loop.executeForCaller(() -> this.ran.add("caller"));
-		this.loop.execute(() -> this.ran.add("cancellation"));
+		this.loop.submitRelease(() -> CompletableFuture.completedStage(this.ran.add("release")));
+		this.loop.execute(() -> this.ran.add("renewal"));
 		runThread();
-		assertThat(this.ran).containsExactly("release", "caller", "cancellation");
+		assertThat(this.ran).containsExactly("reply", "caller", "release", "renewal");
 	}
 
 	@Test
