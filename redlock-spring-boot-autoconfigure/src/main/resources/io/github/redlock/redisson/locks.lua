@@ -31,38 +31,31 @@
 --
 -- In a cluster, all keys are on the same shard, since all of them contain the same hash tag.
 -- Redis converts numbers to text slowly. So constants are texts, and a number that is already a text is used as it is.
-local call, time, info = redis.call
+-- With each call of the script, Redis allocates its functions anew, and each outer variable that they use. That would slow down every
+-- lock, so there are only three top-level functions, which use no outer variables.
 
--- whether this master votes, once an acquisition has checked it
-local votes = false
-
--- Returns whether this run of the server may vote. The replication id is cheaper to read than the run_id. It changes with each start
--- and each promotion, and sometimes without them.
-local function is_member(group)
-  local run, confirmed = unpack(call('mget', KEYS[#KEYS - 1], KEYS[#KEYS]))
-  info = info or call('info', 'replication')
-  if not run or group then
-    return run and string.find(info, 'master_replid:' .. run, 1, true)
-  end
-  local start = string.find(info, 'role:master', 1, true) and string.find(info, 'master_replid:', 1, true)
-  local id = start and string.sub(info, start + 14, start + 53)
-  if id and confirmed == run .. ' ' .. id then
-    return true
-  end
-  local same_run = string.find(call('info', 'server'), 'run_id:' .. run, 1, true)
-  -- other servers than Redis and Valkey may have no id, or always the same
-  if same_run and id and string.find(id, '^%x+$') and string.find(id, '[^0]') then
-    redis.pcall('set', KEYS[#KEYS], run .. ' ' .. id)
-  end
-  return same_run
-end
-
--- Returns the functions that a free lock on a voting master does not need. Redis creates all functions anew with each call of the
--- script, which would slow down each lock.
-local function slow_path()
+-- Returns the functions that a free lock on a voting master does not need. Only those for acquisitions need the time.
+local function slow_path(time)
+  local call, info = redis.call
   local run_field, full_reservation, quarantine, quarantine_after_restart, known, agreed_time =
       string.match(ARGV[3] or '', '(%S+) (%d+) (%d+) (%d+) (%d) (%d+)')
   local group = run_field ~= 'run_id'
+
+  -- Returns whether this run of the server may vote. If so, a single server stores its replication id, as a shortcut for later calls.
+  local function is_member()
+    local run = call('get', KEYS[#KEYS - 1])
+    info = info or call('info', 'replication')
+    if not run or group then
+      return run and string.find(info, 'master_replid:' .. run, 1, true)
+    end
+    local same_run = string.find(call('info', 'server'), 'run_id:' .. run, 1, true)
+    -- other servers than Redis and Valkey may have no id, or always the same
+    local id = string.find(info, 'role:master', 1, true) and string.match(info, 'master_replid:(%x+)')
+    if same_run and id and #id == 40 and string.find(id, '[^0]') then
+      redis.pcall('set', KEYS[#KEYS], run .. ' ' .. id)
+    end
+    return same_run
+  end
 
   -- Returns whether a replica has acknowledged data of this primary in the last 10 s: its lag has a single digit, or is -1 at the beginning
   -- of a second.
@@ -140,8 +133,8 @@ local function slow_path()
   end
 
   -- Returns why this master does not vote, as the reply to an acquisition, or nil if it does.
-  local function abstention(lease, admitted)
-    local member = KEYS[#KEYS - 1]
+  local function abstention(lease)
+    local admitted, member = is_member(), KEYS[#KEYS - 1]
     local prefix = string.match(member, '(.*)member')
     if group and string.find(info, 'role:slave', 1, true) then
       return '!READONLY The server has become a replica.'
@@ -296,7 +289,7 @@ local function slow_path()
   -- '-' if a renewal does not count.
   local function update(name, first, last, owner, ...)
     -- The primary of a group may have forgotten a lock of another owner while it does not vote. So its reply is neither a vote nor a loss.
-    if name == 'extend' and group and not (is_member(group) and is_followed()) then
+    if name == 'extend' and group and not (is_member() and is_followed()) then
       return '-'
     end
 
@@ -357,18 +350,8 @@ end
 --   recovering ms step                                      in quarantine for so long; by how many ms the clock was set, or 0
 --   new since ms                                            without data since then, and for so long
 --   unreplicated                                            a primary that no replica has acknowledged for 10 s
-local function acquire(first, last, owner, lease, proposal, retention, ticket, tokens)
-  time = time or call('time')
-  if not votes then
-    local group = not string.find(ARGV[3], 'run_id', 1, true)
-    local admitted = is_member(group)
-    local abstention = (group or not admitted) and slow_path().abstention(lease, admitted)
-    if abstention then
-      return abstention
-    end
-    votes = true
-  end
-
+local function acquire(slow_path, time, first, last, owner, lease, proposal, retention, ticket, tokens)
+  local call = redis.call
   local tombstone = 'redlock:void:' .. KEYS[first] .. ':' .. owner
   local largest_token, largest_ticket = 0, 0
   local occupied = 0
@@ -384,7 +367,7 @@ local function acquire(first, last, owner, lease, proposal, retention, ticket, t
       return 'released'
     end
     local refusal
-    refusal, lease, largest_ticket = slow_path().contend(first, last, owner, lease, largest_token, ticket)
+    refusal, lease, largest_ticket = slow_path(time).contend(first, last, owner, lease, largest_token, ticket)
     if refusal then
       return refusal
     end
@@ -411,8 +394,8 @@ end
 -- Arguments: the number of unanswered requests, the lease in ms, the ticket or 0 to change no queue, whether the process stays in the
 -- queues (1 or 0).
 -- Returns 1 if the owner held any of the locks, or else 0.
-local function release(first, last, owner, unanswered, lease, ticket, stay_queued)
-  local released = false
+local function release(slow_path, first, last, owner, unanswered, lease, ticket, stay_queued)
+  local call, released = redis.call, false
   for i = first, last do
     -- the channel of Redisson's own lock
     local channel = string.find(KEYS[i], '{', 1, true) and 'redisson_lock__channel:' .. KEYS[i]
@@ -437,14 +420,34 @@ local function release(first, last, owner, unanswered, lease, ticket, stay_queue
   return released and '1' or '0'
 end
 
-local replies, position, last, update = '', 1, 0
+local replies, position, last = '', 1, 0
+local time, votes, update
 while position <= #ARGV[1] do
   local name, n, owner, a, b, c, d, e, succeeded, reply
   name, n, owner, a, b, c, d, e, position = struct.unpack('ssssssss', ARGV[1], position)
   local first = last + 1
   last = n == '1' and first or last + n
-  if name == 'acquire' or name == 'release' then
-    succeeded, reply = pcall(name == 'acquire' and acquire or release, first, last, owner, a, b, c, d, e)
+  if name == 'acquire' then
+    if not time then
+      time = redis.call('time')
+      -- A single server votes if it has the same replication id as when is_member checked it. That id is cheaper to read than the run_id.
+      -- It changes with each start and each promotion, and sometimes without them.
+      if string.find(ARGV[3], 'run_id', 1, true) then
+        local run, confirmed = unpack(redis.pcall('mget', KEYS[#KEYS - 1], KEYS[#KEYS]))
+        local info = run and redis.pcall('info', 'replication')
+        local start = type(info) == 'string' and string.find(info, 'role:master', 1, true) and string.find(info, 'master_replid:', 1, true)
+        votes = start and confirmed == run .. ' ' .. string.sub(info, start + 14, start + 53)
+      end
+    end
+    if not votes then
+      succeeded, reply = pcall(slow_path(time).abstention, a)
+      votes = succeeded and not reply
+    end
+    if votes then
+      succeeded, reply = pcall(acquire, slow_path, time, first, last, owner, a, b, c, d, e)
+    end
+  elseif name == 'release' then
+    succeeded, reply = pcall(release, slow_path, first, last, owner, a, b, c, d)
   else
     update = update or slow_path().update
     succeeded, reply = pcall(update, name, first, last, owner, a, b)

@@ -209,7 +209,7 @@ final class RealMasters implements AutoCloseable {
 	boolean repair(int master, int owner, int token, TokenRule rule) {
 		String script = script();
 		if (rule.repairsInQuarantine()) {
-			script = without(script, "slow_path().abstention(lease, admitted)");
+			script = without(script, "not admitted");
 		}
 		return execute(master, script, owner, "acquire", "60000", Long.toString(real(token)), "60000", "0", "0");
 	}
