@@ -17,8 +17,6 @@
 package io.github.redlock.redisson;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Queue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -57,7 +55,7 @@ final class ClientResources {
 	private final HashedWheelTimer timer = new HashedWheelTimer(new DefaultThreadFactory("redlock-timer", true),
 			TICK_MILLIS, TimeUnit.MILLISECONDS);
 
-	private final EventLoop engineLoop = new EventLoop(this::runAfterReading, this::schedule);
+	private final EventLoop engineLoop = new EventLoop(this::runTurn, this::schedule);
 
 	private final ExecutorService redisson = pool("redlock-redisson", 1);
 
@@ -67,9 +65,6 @@ final class ClientResources {
 
 	/** Whether the engine uses the thread of the connections. Confined to that thread. */
 	private boolean engineRuns;
-
-	/** The turn of the engine that replies have caused. Confined to the same thread. */
-	private final Queue<Runnable> afterReading = new ArrayDeque<>();
 
 	private volatile boolean closed;
 
@@ -101,43 +96,32 @@ final class ClientResources {
 		return this.engineLoop;
 	}
 
-	// once the resources are closed, on the calling thread, since someone may be waiting
-	private void runAfterReading(Runnable task) {
+	/**
+	 * Run a turn of the engine on the thread of the connections. Once the resources are
+	 * closed, it runs on the calling thread, since someone may be waiting for it.
+	 */
+	private void runTurn(Runnable turn) {
 		EventExecutor thread = this.eventLoops.next();
 		Runnable work = () -> {
 			this.engineRuns = true;
 			try {
-				task.run();
+				turn.run();
 			}
 			finally {
 				this.engineRuns = false;
 			}
 		};
 		if (thread.inEventLoop() && this.engineRuns && !thread.isShuttingDown()) {
-			// Netty would execute further tasks for up to a second before it reads again
+			// Netty reads the connections before a newly scheduled task, whereas it would
+			// execute ordinary ones for up to a second without reading
 			thread.schedule(work, 0, TimeUnit.NANOSECONDS).addListener((scheduled) -> {
 				if (scheduled.isCancelled()) {
-					task.run();
+					turn.run();
 				}
 			});
 		}
-		else if (thread.inEventLoop() && !thread.isShuttingDown()) {
-			this.afterReading.add(work);
-			thread.execute(this::runEngine);
-		}
 		else if (!execute(thread, work)) {
-			task.run();
-		}
-	}
-
-	/**
-	 * Let the engine handle the replies so far, before further connections are read. Has
-	 * no effect on other threads than that of the connections.
-	 */
-	void runEngine() {
-		Runnable work = (this.eventLoops.next().inEventLoop() && !this.engineRuns) ? this.afterReading.poll() : null;
-		if (work != null) {
-			work.run();
+			turn.run();
 		}
 	}
 

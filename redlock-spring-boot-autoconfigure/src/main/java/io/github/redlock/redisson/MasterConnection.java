@@ -244,10 +244,6 @@ final class MasterConnection {
 		this.connectedAction = action;
 	}
 
-	void runEngine() {
-		this.resources.runEngine();
-	}
-
 	void schedule(Runnable task, Duration delay) {
 		this.resources.schedule(task, delay);
 	}

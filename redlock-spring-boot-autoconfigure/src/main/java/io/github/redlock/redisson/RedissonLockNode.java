@@ -356,10 +356,6 @@ final class RedissonLockNode implements LockNode {
 		}
 		this.known = true;
 		call.complete(answer);
-		// a single caller may continue now; under load, waiting makes messages longer
-		if (call.size() == 1) {
-			this.connection.runEngine();
-		}
 	}
 
 	private <R> CompletionStage<R> evaluate(LockScript script, List<String> scriptKeys, String... arguments) {
