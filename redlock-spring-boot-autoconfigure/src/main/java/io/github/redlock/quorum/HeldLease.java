@@ -332,6 +332,7 @@ final class HeldLease implements Lease {
 		beginClose(false);
 	}
 
+	// unlike closeAsync, the future completes on the event loop
 	CompletableFuture<Void> beginClose() {
 		return beginClose(this.delivered);
 	}

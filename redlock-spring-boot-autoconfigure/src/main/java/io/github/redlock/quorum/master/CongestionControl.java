@@ -61,8 +61,10 @@ final class CongestionControl {
 	}
 
 	/**
-	 * Return how many messages may be unanswered.
-	 * @param backlog whether the next message would begin with a backlog of releases
+	 * Return how many messages may be unanswered. A distant master gets a wide window,
+	 * but not for excess work, since renewals could not overtake what has been sent.
+	 * @param backlog whether the next message would begin with a backlog of releases,
+	 * which is excess work, as are the requests of an overloaded process
 	 */
 	int window(boolean backlog) {
 		boolean high = this.latency > this.nodeTimeout / HIGH_LATENCY_DIVISOR;

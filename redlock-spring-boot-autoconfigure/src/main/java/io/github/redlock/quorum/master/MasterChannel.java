@@ -205,6 +205,10 @@ final class MasterChannel {
 		return !(this.urgent.isEmpty() && this.releaseBacklog.isEmpty() && this.ordinary.isEmpty());
 	}
 
+	private boolean isBacklogNext() {
+		return this.urgent.isEmpty() && !this.releaseBacklog.isEmpty();
+	}
+
 	private void flush() {
 		this.flushScheduled = false;
 		if (this.closed) {
@@ -212,8 +216,7 @@ final class MasterChannel {
 		}
 		long now = this.clocks.nanoTime();
 		drop("the request waited for too long", (request) -> now - request.deadline > 0);
-		while (this.unanswered.size() < this.congestion.window(this.urgent.isEmpty() && !this.releaseBacklog.isEmpty())
-				&& hasWaitingRequests()) {
+		while (hasWaitingRequests() && this.unanswered.size() < this.congestion.window(isBacklogNext())) {
 			if (!this.checkScheduled) {
 				this.updated = now;
 			}
