@@ -74,6 +74,12 @@ final class PausedWorld implements InvocationHandler, Clocks {
 
 	private Duration timePerRequest = Duration.ZERO;
 
+	private Duration shortestLatency = Duration.ZERO;
+
+	private Duration jitter = Duration.ZERO;
+
+	private final Random random = new Random(1);
+
 	/** When the master has answered all requests so far. */
 	private long busyUntil;
 
@@ -138,6 +144,16 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	 */
 	void slowDownMaster(Duration time) {
 		this.timePerRequest = time;
+	}
+
+	/**
+	 * Let a {@link #slowDownMaster slow} master begin each message after a delay.
+	 * @param shortest the minimum delay
+	 * @param longest the maximum delay
+	 */
+	void delayMessages(Duration shortest, Duration longest) {
+		this.shortestLatency = shortest;
+		this.jitter = longest.minus(shortest);
 	}
 
 	void loseRenewals(boolean lost) {
@@ -219,6 +235,10 @@ final class PausedWorld implements InvocationHandler, Clocks {
 
 	@Override
 	public Object invoke(Object proxy, Method method, @Nullable Object[] arguments) throws Throwable {
+		if (method.getName().equals("batch")) {
+			long latency = this.shortestLatency.toNanos() + this.random.nextLong(this.jitter.toNanos() + 1);
+			this.busyUntil = Math.max(this.busyUntil, this.nanos + latency);
+		}
 		Object result = execute(proxy, method, arguments);
 		if (this.timePerRequest.isZero() || !(result instanceof CompletionStage<?> answer)) {
 			return result;

@@ -22,9 +22,16 @@ import java.util.function.BooleanSupplier;
 /**
  * Decides how much is sent to a master at a time, since many processes may share a slow
  * one. As in the congestion control of TCP, the size of a message grows linearly, and is
- * halved when an answer is late.
+ * halved when an answer is late. A distant master gets a wide window, but only while this
+ * process has no more work than the masters can do.
+ * <p>
+ * Neither rule slows down renewals, whose number does not fall if they wait. Urgent
+ * requests always fill a message, and a message full of them may use the wide window.
  */
 final class CongestionControl {
+
+	/** Limits how long a single message keeps the master busy, in keys. */
+	static final int MAX_MESSAGE_SIZE = 64;
 
 	/** The maximum number of unanswered messages. */
 	private static final int WINDOW = 2;
@@ -34,9 +41,6 @@ final class CongestionControl {
 
 	/** The latency is high if it exceeds this fraction of the node timeout. */
 	private static final int HIGH_LATENCY_DIVISOR = 5;
-
-	/** Limits how long a single message keeps the master busy, in keys. */
-	private static final int MAX_MESSAGE_SIZE = 64;
 
 	/** A slower answer raises the latency by this fraction of the difference. */
 	private static final int SMOOTHING_DIVISOR = 64;
@@ -61,15 +65,19 @@ final class CongestionControl {
 	}
 
 	/**
-	 * Return how many messages may be unanswered. A distant master gets a wide window,
-	 * but not for excess work, since renewals could not overtake what has been sent.
-	 * @param backlog whether the next message would begin with a backlog of releases,
-	 * which is excess work, as are the requests of an overloaded process
+	 * Return how many messages may be unanswered.
 	 */
-	int window(boolean backlog) {
-		boolean high = this.latency > this.nodeTimeout / HIGH_LATENCY_DIVISOR;
-		int window = (high && !backlog && !this.overloaded.getAsBoolean()) ? HIGH_LATENCY_WINDOW : WINDOW;
-		return this.unlimited ? Integer.MAX_VALUE : window;
+	int window() {
+		boolean distant = this.latency > this.nodeTimeout / HIGH_LATENCY_DIVISOR;
+		return this.unlimited ? Integer.MAX_VALUE : distant ? HIGH_LATENCY_WINDOW : WINDOW;
+	}
+
+	/**
+	 * Return how many of these messages may be other than full of urgent requests.
+	 * @param backlog whether releases have a backlog
+	 */
+	int windowUnderLoad(boolean backlog) {
+		return ((backlog || this.overloaded.getAsBoolean()) && !this.unlimited) ? WINDOW : window();
 	}
 
 	void removeWindow() {
@@ -77,7 +85,7 @@ final class CongestionControl {
 	}
 
 	/**
-	 * Return how many keys complete a message. Its last request may have more.
+	 * Return up to how many keys a message is filled with requests that are not urgent.
 	 */
 	int largestMessage() {
 		return this.largestMessage;

@@ -18,14 +18,8 @@ package io.github.redlock.quorum.master;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Deque;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -58,9 +52,6 @@ final class MasterChannel {
 	/** Divides the node timeout into the intervals at which timeouts are checked. */
 	private static final int CHECKS_PER_TIMEOUT = 5;
 
-	/** If so many urgent requests wait, further releases form a backlog. */
-	private static final int MAX_URGENT = 512;
-
 	private final LockNode node;
 
 	private final long nodeTimeout;
@@ -73,15 +64,7 @@ final class MasterChannel {
 
 	private final CongestionControl congestion;
 
-	private final Queue<Request<?>> urgent = new ArrayDeque<>();
-
-	private final Queue<Request<?>> releaseBacklog = new ArrayDeque<>();
-
-	/** The requests that are not urgent, by their owner. */
-	private final Map<String, Request<?>> ordinary = new LinkedHashMap<>();
-
-	private final List<Collection<Request<?>>> queues = List.of(this.urgent, this.releaseBacklog,
-			this.ordinary.values());
+	private final RequestQueue<Request<?>> waiting = new RequestQueue<>((request) -> request.keys);
 
 	private final Deque<Message> unanswered = new ArrayDeque<>();
 
@@ -115,7 +98,7 @@ final class MasterChannel {
 	 */
 	<T> void sendUrgent(LockRequest request, Supplier<CompletionStage<T>> operation,
 			BiConsumer<@Nullable T, @Nullable Throwable> callback) {
-		this.urgent.add(new Request<>(request, operation, callback, request.lease().toNanos()));
+		this.waiting.addUrgent(new Request<>(request, operation, callback, request.lease().toNanos()));
 		scheduleFlush();
 	}
 
@@ -124,9 +107,7 @@ final class MasterChannel {
 	 */
 	<T> void sendRelease(LockRequest request, Supplier<CompletionStage<T>> operation,
 			BiConsumer<@Nullable T, @Nullable Throwable> callback) {
-		boolean fits = this.releaseBacklog.isEmpty() && this.urgent.size() < MAX_URGENT;
-		(fits ? this.urgent : this.releaseBacklog)
-			.add(new Request<>(request, operation, callback, request.lease().toNanos()));
+		this.waiting.addRelease(new Request<>(request, operation, callback, request.lease().toNanos()));
 		scheduleFlush();
 	}
 
@@ -137,7 +118,7 @@ final class MasterChannel {
 	<T> void send(LockRequest request, Supplier<CompletionStage<T>> operation,
 			BiConsumer<@Nullable T, @Nullable Throwable> callback) {
 		long maxWait = Math.min(request.lease().toNanos(), MAX_WAIT * this.nodeTimeout);
-		this.ordinary.put(request.owner(), new Request<>(request, operation, callback, maxWait));
+		this.waiting.addAcquisition(request.owner(), new Request<>(request, operation, callback, maxWait));
 		scheduleFlush();
 	}
 
@@ -146,7 +127,7 @@ final class MasterChannel {
 	 * @return whether the request will never be sent
 	 */
 	boolean withdraw(String owner) {
-		Request<?> request = this.ordinary.remove(owner);
+		Request<?> request = this.waiting.removeAcquisition(owner);
 		if (request != null) {
 			request.fail(new NotSentException("not needed any more"));
 		}
@@ -161,18 +142,8 @@ final class MasterChannel {
 		drop(reason, (request) -> true);
 	}
 
-	// only from the heads of the queues: an outdated request further back may be sent
 	private void drop(String reason, Predicate<Request<?>> condition) {
-		for (Collection<Request<?>> queue : this.queues) {
-			for (Iterator<Request<?>> waiting = queue.iterator(); waiting.hasNext();) {
-				Request<?> request = waiting.next();
-				if (!condition.test(request)) {
-					break;
-				}
-				waiting.remove();
-				request.fail(new NotSentException(reason));
-			}
-		}
+		this.waiting.removeWhile(condition, (request) -> request.fail(new NotSentException(reason)));
 	}
 
 	/**
@@ -195,18 +166,10 @@ final class MasterChannel {
 
 	// after the tasks that are already waiting, so that their requests travel together
 	private void scheduleFlush() {
-		if (!this.flushScheduled && hasWaitingRequests()) {
+		if (!this.flushScheduled && !this.waiting.isEmpty()) {
 			this.loop.execute(this::flush);
 			this.flushScheduled = true;
 		}
-	}
-
-	private boolean hasWaitingRequests() {
-		return !(this.urgent.isEmpty() && this.releaseBacklog.isEmpty() && this.ordinary.isEmpty());
-	}
-
-	private boolean isBacklogNext() {
-		return this.urgent.isEmpty() && !this.releaseBacklog.isEmpty();
 	}
 
 	private void flush() {
@@ -216,16 +179,31 @@ final class MasterChannel {
 		}
 		long now = this.clocks.nanoTime();
 		drop("the request waited for too long", (request) -> now - request.deadline > 0);
-		while (hasWaitingRequests() && this.unanswered.size() < this.congestion.window(isBacklogNext())) {
+		while (!this.waiting.isEmpty() && isWindowOpen()) {
 			if (!this.checkScheduled) {
 				this.updated = now;
 			}
-			Message message = new Message(now);
-			this.queues.forEach((queue) -> message.fill(queue.iterator()));
+			boolean exempt = isNextMessageExempt();
+			Message message = new Message(
+					this.waiting.take(CongestionControl.MAX_MESSAGE_SIZE, this.congestion.largestMessage()), exempt,
+					now);
 			this.unanswered.add(message);
 			scheduleCheck();
 			this.node.batch(() -> message.requests.forEach((request) -> request.send(message)));
 		}
+	}
+
+	private boolean isWindowOpen() {
+		int limited = 0;
+		for (Message message : this.unanswered) {
+			limited += message.exempt ? 0 : 1;
+		}
+		return this.unanswered.size() < this.congestion.window()
+				&& (isNextMessageExempt() || limited < this.congestion.windowUnderLoad(this.waiting.hasBacklog()));
+	}
+
+	private boolean isNextMessageExempt() {
+		return this.waiting.urgent() >= CongestionControl.MAX_MESSAGE_SIZE;
 	}
 
 	private void completed(Message message, boolean answered) {
@@ -304,7 +282,10 @@ final class MasterChannel {
 	 */
 	private final class Message {
 
-		private final List<Request<?>> requests = new ArrayList<>();
+		private final List<Request<?>> requests;
+
+		/** Whether it is full of urgent requests, and so ignores the load. */
+		private final boolean exempt;
 
 		private final long sent;
 
@@ -312,25 +293,16 @@ final class MasterChannel {
 
 		private long timeoutStart;
 
-		private int keys;
-
 		private int completed;
 
 		private boolean answered = true;
 
-		Message(long sent) {
+		Message(List<Request<?>> requests, boolean exempt, long sent) {
+			this.requests = requests;
+			this.exempt = exempt;
 			this.sent = sent;
 			this.awakeAtSending = awakeUntil(sent);
 			this.timeoutStart = this.awakeAtSending;
-		}
-
-		void fill(Iterator<Request<?>> waiting) {
-			while (waiting.hasNext() && this.keys < MasterChannel.this.congestion.largestMessage()) {
-				Request<?> request = waiting.next();
-				waiting.remove();
-				this.requests.add(request);
-				this.keys += request.keys;
-			}
 		}
 
 		void timeOut() {

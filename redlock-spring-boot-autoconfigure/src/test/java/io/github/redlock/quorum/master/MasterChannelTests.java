@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
@@ -210,9 +211,9 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 		});
 		int before = this.messages.size();
 		assertThat(before).isLessThan(20);
-		sendFirst("renewal");
+		IntStream.range(0, 64).forEach((i) -> sendFirst("renewal"));
 		assertThat(this.messages).hasSize(before + 1);
-		assertThat(this.messages.get(before)).startsWith("renewal", "release");
+		assertThat(this.messages.get(before)).hasSize(64).containsOnly("renewal");
 	}
 
 	@Test

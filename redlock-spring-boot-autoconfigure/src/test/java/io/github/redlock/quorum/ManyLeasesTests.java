@@ -23,19 +23,42 @@ import java.util.stream.IntStream;
 
 import io.github.redlock.Lease;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for thousands of leases that are closed at once.
+ * Tests for thousands of leases that are renewed or closed at once.
  */
-class MassReleaseTests {
+class ManyLeasesTests {
 
 	private static final int LEASES = 20_000;
 
 	private final PausedWorld world = new PausedWorld();
 
 	private final QuorumLocks locks = this.world.process();
+
+	@ParameterizedTest
+	@CsvSource({ "2000, 0, 45", "8000, 40, 40" })
+	void aBurstCostsNoLeaseIfTheLatencyVariesOrIsHigh(int leases, long shortestMillis, long longestMillis) {
+		List<CompletableFuture<Lease>> many = request("many:", leases);
+		this.world.slowDownMaster(Duration.ofNanos(10_000));
+		this.world.delayMessages(Duration.ofMillis(shortestMillis), Duration.ofMillis(longestMillis));
+		this.world.run(Duration.ofSeconds(5));
+		List<CompletableFuture<Lease>> burst = request("burst:", LEASES);
+		burst.forEach((lease) -> lease.thenAccept(Lease::closeAsync));
+		this.world.run(Duration.ofSeconds(8));
+		assertThat(many.stream().filter((lease) -> lease.isDone() && lease.join().isValid()).count()).isEqualTo(leases);
+		assertThat(burst.stream().filter(CompletableFuture::isDone).count()).isGreaterThan(500);
+	}
+
+	private List<CompletableFuture<Lease>> request(String prefix, int count) {
+		LockOptions options = new LockOptions(PausedWorld.LEASE, Duration.ofMinutes(1));
+		return IntStream.range(0, count)
+			.mapToObj((i) -> this.locks.acquireAsync(List.of(prefix + i), options))
+			.toList();
+	}
 
 	@Test
 	void releasesThatTakeLongerThanALeaseDoNotDelayItsRenewal() {

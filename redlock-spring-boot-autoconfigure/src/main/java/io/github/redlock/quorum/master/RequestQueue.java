@@ -1,0 +1,136 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.quorum.master;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests that wait in a {@link MasterChannel}, in the order of their priority:
+ * <ol>
+ * <li>urgent ones, such as renewals and releases,
+ * <li>the backlog: releases that have found too many urgent requests,
+ * <li>acquisitions.
+ * </ol>
+ *
+ * @param <R> the type of the requests
+ */
+final class RequestQueue<R> {
+
+	/** If so many urgent requests wait, further releases form a backlog. */
+	private static final int MAX_URGENT = 512;
+
+	private final Queue<R> urgent = new ArrayDeque<>();
+
+	private final Queue<R> backlog = new ArrayDeque<>();
+
+	private final Map<String, R> acquisitionsByOwner = new LinkedHashMap<>();
+
+	private final List<Collection<R>> all = List.of(this.urgent, this.backlog, this.acquisitionsByOwner.values());
+
+	private final ToIntFunction<R> keys;
+
+	/**
+	 * Create an empty queue.
+	 * @param keys returns the number of keys of a request
+	 */
+	RequestQueue(ToIntFunction<R> keys) {
+		this.keys = keys;
+	}
+
+	void addUrgent(R request) {
+		this.urgent.add(request);
+	}
+
+	void addRelease(R request) {
+		((hasBacklog() || this.urgent.size() >= MAX_URGENT) ? this.backlog : this.urgent).add(request);
+	}
+
+	void addAcquisition(String owner, R request) {
+		this.acquisitionsByOwner.put(owner, request);
+	}
+
+	@Nullable R removeAcquisition(String owner) {
+		return this.acquisitionsByOwner.remove(owner);
+	}
+
+	/**
+	 * Remove the first requests of each priority, as long as they meet a condition.
+	 */
+	void removeWhile(Predicate<R> condition, Consumer<R> removed) {
+		for (Collection<R> queue : this.all) {
+			for (Iterator<R> waiting = queue.iterator(); waiting.hasNext();) {
+				R request = waiting.next();
+				if (!condition.test(request)) {
+					break;
+				}
+				waiting.remove();
+				removed.accept(request);
+			}
+		}
+	}
+
+	/**
+	 * Remove the requests for one message. Its last request may exceed the limits.
+	 * @param maxKeys how many keys complete the message
+	 * @param usualKeys up to how many keys it is filled with requests that are not urgent
+	 */
+	List<R> take(int maxKeys, int usualKeys) {
+		List<R> taken = new ArrayList<>();
+		int urgentKeys = maxKeys - move(this.urgent, taken, maxKeys);
+		int room = usualKeys - urgentKeys;
+		room = move(this.backlog, taken, room);
+		move(this.acquisitionsByOwner.values(), taken, room);
+		return taken;
+	}
+
+	// returns for how many keys there is still room
+	private int move(Collection<R> from, List<R> to, int room) {
+		int left = room;
+		for (Iterator<R> waiting = from.iterator(); left > 0 && waiting.hasNext();) {
+			R request = waiting.next();
+			waiting.remove();
+			to.add(request);
+			left -= this.keys.applyAsInt(request);
+		}
+		return left;
+	}
+
+	int urgent() {
+		return this.urgent.size();
+	}
+
+	boolean hasBacklog() {
+		return !this.backlog.isEmpty();
+	}
+
+	boolean isEmpty() {
+		return this.urgent.isEmpty() && this.backlog.isEmpty() && this.acquisitionsByOwner.isEmpty();
+	}
+
+}
