@@ -51,7 +51,8 @@ record Overlay(Path directory, List<JsonObject> objects) {
 				Files.deleteIfExists(copy.resolve(MANIFESTS).resolve("secrets").resolve(secret));
 			}
 			Process secrets = new ProcessBuilder("bash", "-euc", commandsForSecrets()).directory(copy.toFile())
-				.inheritIO()
+				.redirectOutput(ProcessBuilder.Redirect.DISCARD)
+				.redirectError(ProcessBuilder.Redirect.INHERIT)
 				.start();
 			if (secrets.waitFor() != 0) {
 				throw new IllegalStateException("The README's commands failed");
