@@ -16,6 +16,7 @@
 
 package io.github.redlock.redisson;
 
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -27,10 +28,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
+import io.github.redlock.quorum.master.OutageLogger;
+import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Timer;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.redisson.api.RTopic;
 
@@ -44,8 +45,6 @@ import org.redisson.api.RTopic;
  * connection of their own.
  */
 final class Subscriptions {
-
-	private static final Log logger = LogFactory.getLog(Subscriptions.class);
 
 	private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
@@ -70,8 +69,8 @@ final class Subscriptions {
 	/** The latest attempts. A new one waits for the oldest of them. Guarded by this. */
 	private final Queue<CompletableFuture<?>> attempts = new ArrayDeque<>();
 
-	/** Whether a failure was logged since the last success. Guarded by this. */
-	private boolean warned;
+	// guarded by this
+	private final OutageLogger outage;
 
 	/**
 	 * Create the subscriptions of a master.
@@ -80,6 +79,8 @@ final class Subscriptions {
 	Subscriptions(MasterConnection connection, String firstChannel) {
 		this.connection = connection;
 		this.firstChannel = firstChannel;
+		this.outage = new OutageLogger(Clocks.system(), Level.DEBUG, "it does so again",
+				"The Redis master " + connection.name() + " notifies this instance of free locks again");
 		connection.onConnected(() -> {
 			this.subscriptions.forEach(Subscription::begin);
 			// it loads many classes, so do that before a caller has to wait
@@ -88,20 +89,18 @@ final class Subscriptions {
 	}
 
 	private synchronized void succeeded() {
-		this.warned = false;
+		this.outage.succeeded();
 	}
 
 	private void failed(Throwable failure) {
-		synchronized (this) {
-			if (this.warned || this.connection.client() == null) {
-				return;
-			}
-			this.warned = true;
-		}
-		logger
-			.warn(("The Redis master %s does not notify this instance of free locks (%s): callers that wait may notice "
+		if (this.connection.client() != null) {
+			String message = ("The Redis master %s does not notify this instance of free locks (%s): callers that wait may notice "
 					+ "a release up to a second later")
-				.formatted(this.connection.name(), reason(Futures.unwrap(failure))));
+				.formatted(this.connection.name(), reason(Futures.unwrap(failure)));
+			synchronized (this) {
+				this.outage.failed("subscription", message);
+			}
+		}
 	}
 
 	private static String reason(Throwable failure) {
