@@ -61,10 +61,12 @@ record LockOperation<R>(String name, LockRequest request, long[] arguments, bool
 	 */
 	static LockOperation<TimedReply> acquisition(LockRequest request, long proposal, long retention) {
 		long lease = request.lease().isZero() ? 0 : millis(request.lease());
-		long[] arguments = { lease, proposal, retention, request.ticket(), request.tokens() };
-		return new LockOperation<>("acquire", request, arguments, true, (reply, answer) -> new TimedReply(
-				(answer.acknowledged() || !isPositive(reply)) ? acquireReply(reply, proposal) : new Unreplicated(),
-				answer.time(), answer.server()));
+		long token = Math.max(proposal, request.tokens());
+		long[] arguments = { lease, token, retention, request.ticket(), request.tokens() };
+		return new LockOperation<>("acquire", request, arguments, true,
+				(reply, answer) -> new TimedReply(
+						(answer.acknowledged() || !isPositive(reply)) ? acquireReply(reply, token) : new Unreplicated(),
+						answer.time(), answer.server()));
 	}
 
 	/**

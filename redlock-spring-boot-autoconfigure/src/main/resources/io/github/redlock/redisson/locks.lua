@@ -43,7 +43,7 @@ local function slow_path(time)
 
   -- Returns whether this run of the server may vote. If so, a single server stores its replication id, as a shortcut for later calls.
   local function is_member()
-    local run = call('get', KEYS[#KEYS - 1])
+    local run = call('mget', KEYS[#KEYS - 1])[1]
     info = info or call('info', 'replication')
     if not run or group then
       return run and string.find(info, 'master_replid:' .. run, 1, true)
@@ -339,7 +339,7 @@ end
 -- clock of this master, which may be wrong.
 -- With a ticket other than 0, the process respects the queues, and enters them if it is refused. The owner of a lock that this master has
 -- lost restores it without a ticket, and with its own token: it requests 0 tokens.
--- Arguments: the lease in ms, the proposed token, its retention in ms, the ticket, and the number of tokens.
+-- Arguments: the lease in ms, the proposed last token, its retention in ms, the ticket, and the number of tokens (at most the proposal).
 -- Returns one of these, where 'ahead' is the number of processes ahead in the queue, and 'ticket' the largest one in it:
 --   granted token ticket                                    only the first word if the token is the proposed one and nobody is waiting
 --   held ms token holder ahead ticket latest lease name     by others: the ms until the last lock expires or -1, the largest token, an
@@ -376,7 +376,7 @@ local function acquire(slow_path, time, first, last, owner, lease, proposal, ret
     return string.format('granted %.0f 0', largest_token)
   end
   local token = proposal
-  if largest_token + tokens > tonumber(proposal) then
+  if largest_token > 0 and largest_token + tokens > tonumber(proposal) then
     token = string.format('%.0f', largest_token + tokens)
   end
   for i = first, last do
@@ -433,9 +433,9 @@ while position <= #ARGV[1] do
       -- A single server votes if it has the same replication id as when is_member checked it. That id is cheaper to read than the run_id.
       -- It changes with each start and each promotion, and sometimes without them.
       if string.find(ARGV[3], 'run_id', 1, true) then
-        local run, confirmed = unpack(redis.pcall('mget', KEYS[#KEYS - 1], KEYS[#KEYS]))
-        local info = run and redis.pcall('info', 'replication')
-        local start = type(info) == 'string' and string.find(info, 'role:master', 1, true) and string.find(info, 'master_replid:', 1, true)
+        local stored, info = redis.call('mget', KEYS[#KEYS - 1], KEYS[#KEYS]), redis.call('info', 'replication')
+        local run, confirmed = stored[1], stored[2]
+        local start = run and string.find(info, 'role:master', 1, true) and string.find(info, 'master_replid:', 1, true)
         votes = start and confirmed == run .. ' ' .. string.sub(info, start + 14, start + 53)
       end
     end
