@@ -290,7 +290,7 @@ final class Acquisition implements CallerQueues.Caller {
 		if (!this.result.complete(held)) {
 			held.discard();
 		}
-		end();
+		stopWaiting();
 	}
 
 	/**
@@ -302,7 +302,7 @@ final class Acquisition implements CallerQueues.Caller {
 			return;
 		}
 		try {
-			end();
+			stopWaiting();
 			if (this.ticket != 0) {
 				passOnTicket();
 			}
@@ -329,7 +329,7 @@ final class Acquisition implements CallerQueues.Caller {
 		this.result.completeExceptionally(failure);
 	}
 
-	private void end() {
+	private void stopWaiting() {
 		this.doneWaiting = true;
 		this.withoutQuorum = false;
 		this.retries.end();

@@ -104,15 +104,17 @@
  * <li>How many callers of one process may pass on a contended lock, and for how long: the
  * constants in {@code Grant}.
  * <li>How long a free lock is reserved for the first process in the queue:
- * {@code RedissonSettings.reservation}, and {@code ProcessQueue} for masters in memory.
+ * {@code redisson.RedissonSettings.reservation}, and {@code memory.ProcessQueue} for
+ * masters in memory.
  * <li>Another kind of lock, such as a read-write lock, needs a mode in
  * {@code LockOptions} and {@link io.github.redlock.quorum.master.LockRequest}, and rules
- * in the script {@code locks.lua} and in {@code LockTable}; in both, a key would need one
- * expiry for each owner, and a process one ticket for each mode. A release would notify
- * all readers at the head of the queue, and readers need no write-back. In this process,
- * {@code CallerQueues} would have to let several callers pass, but never pass a lock from
- * a reader to a writer. {@code AcquireReply.Busy} and {@code Replies} would have to
- * expect several holders, and {@code GuardedTask} decides what covers a nested call.
+ * in the script {@code redisson/locks.lua} (a resource) and in {@code memory.LockTable};
+ * in both, a key would need one expiry for each owner, and a process one ticket for each
+ * mode. A release would notify all readers at the head of the queue, and readers need no
+ * write-back. In this process, {@code CallerQueues} would have to let several callers
+ * pass, but never pass a lock from a reader to a writer. {@code AcquireReply.Busy} and
+ * {@code Replies} would have to expect several holders, and {@code GuardedTask} decides
+ * what covers a nested call.
  * </ul>
  * <h2>Literature</h2>
  * <ul>

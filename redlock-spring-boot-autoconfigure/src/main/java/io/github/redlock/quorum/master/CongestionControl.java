@@ -25,13 +25,13 @@ import java.util.function.BooleanSupplier;
  * halved when an answer is late. A distant master gets a wide window, but only while this
  * process has no more work than the masters can do.
  * <p>
- * Neither rule slows down renewals, whose number does not fall if they wait. Urgent
- * requests always fill a message, and a message full of them may use the wide window.
+ * The number of renewals does not fall if they wait. Urgent requests therefore ignore the
+ * reduced size, and a message that is full of them is exempt from the narrow window.
  */
 final class CongestionControl {
 
 	/** Limits how long a single message keeps the master busy, in keys. */
-	static final int MAX_MESSAGE_SIZE = 64;
+	static final int MAX_KEYS_PER_MESSAGE = 64;
 
 	/** The maximum number of unanswered messages. */
 	private static final int WINDOW = 2;
@@ -51,7 +51,7 @@ final class CongestionControl {
 
 	private boolean unlimited;
 
-	private int largestMessage = MAX_MESSAGE_SIZE;
+	private int nonUrgentKeyLimit = MAX_KEYS_PER_MESSAGE;
 
 	/** The timely answers since the size was last changed. */
 	private int answers;
@@ -73,10 +73,10 @@ final class CongestionControl {
 	}
 
 	/**
-	 * Return how many of these messages may be other than full of urgent requests.
+	 * Return how many of the unanswered messages may be ones that are not exempt.
 	 * @param backlog whether releases have a backlog
 	 */
-	int windowUnderLoad(boolean backlog) {
+	int nonExemptWindow(boolean backlog) {
 		return ((backlog || this.overloaded.getAsBoolean()) && !this.unlimited) ? WINDOW : window();
 	}
 
@@ -85,10 +85,10 @@ final class CongestionControl {
 	}
 
 	/**
-	 * Return up to how many keys a message is filled with requests that are not urgent.
+	 * Return how many keys of a message may belong to releases and acquisitions.
 	 */
-	int largestMessage() {
-		return this.largestMessage;
+	int nonUrgentKeyLimit() {
+		return this.nonUrgentKeyLimit;
 	}
 
 	/**
@@ -102,10 +102,10 @@ final class CongestionControl {
 		if (processing - this.latency > this.nodeTimeout / 2) {
 			slowDown();
 		}
-		else if (++this.answers >= this.largestMessage && this.largestMessage < MAX_MESSAGE_SIZE) {
+		else if (++this.answers >= this.nonUrgentKeyLimit && this.nonUrgentKeyLimit < MAX_KEYS_PER_MESSAGE) {
 			// linearly: by one key after as many answers as a message has keys
 			this.answers = 0;
-			this.largestMessage++;
+			this.nonUrgentKeyLimit++;
 		}
 	}
 
@@ -113,7 +113,7 @@ final class CongestionControl {
 	 * Halve the size of the next messages.
 	 */
 	void slowDown() {
-		this.largestMessage = Math.max(1, this.largestMessage / 2);
+		this.nonUrgentKeyLimit = Math.max(1, this.nonUrgentKeyLimit / 2);
 		this.answers = 0;
 	}
 

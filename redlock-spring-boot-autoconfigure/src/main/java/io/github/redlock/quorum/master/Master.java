@@ -134,7 +134,7 @@ public final class Master implements MasterChannel.Listener {
 	 */
 	public void acquire(LockRequest request, long proposal, Consumer<AcquireReply> callback) {
 		if (!refusedSinceSuspended(callback)) {
-			this.channel.send(request, () -> this.node.acquire(withClockMargin(request), proposal), vote(callback));
+			this.channel.sendLast(request, () -> this.node.acquire(withClockMargin(request), proposal), vote(callback));
 		}
 	}
 
@@ -176,7 +176,7 @@ public final class Master implements MasterChannel.Listener {
 
 	/**
 	 * Release a lock, as {@link LockNode#release} does. A request for it that has not
-	 * been sent yet is withdrawn instead.
+	 * been sent yet is withdrawn instead, which counts as a release.
 	 */
 	public void release(LockRequest request, int unanswered, boolean stayQueued, Consumer<@Nullable Boolean> callback) {
 		if (this.channel.withdraw(request.owner()) && unanswered == 1) {
@@ -186,7 +186,7 @@ public final class Master implements MasterChannel.Listener {
 		}
 		this.channel.sendRelease(request, () -> this.node.release(request, unanswered, stayQueued), (held, failure) -> {
 			if (held != null) {
-				this.pendingReleases.confirmed(request.owner());
+				this.pendingReleases.remove(request.owner());
 			}
 			callback.accept(held);
 		});
@@ -368,7 +368,7 @@ public final class Master implements MasterChannel.Listener {
 	public void drain(Consumer<@Nullable Boolean> callback) {
 		this.channel.sendWithoutLimit();
 		this.pendingReleases.retryForTheLastTime();
-		this.channel.send(NO_LOCK, this.node::ping, (pong, failure) -> callback.accept(failure == null));
+		this.channel.sendLast(NO_LOCK, this.node::ping, (pong, failure) -> callback.accept(failure == null));
 	}
 
 	/**

@@ -32,10 +32,10 @@ import io.github.redlock.quorum.time.EventLoop;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests to one master, with flow control. Only a few messages are unanswered at
- * any time. Further requests wait here and are then sent in one message, as in the group
- * commit of a database. Urgent requests, such as renewals and releases, overtake the
- * others.
+ * Sends requests to one master, with flow control. Two messages may be unanswered, or
+ * more for a distant master ({@link CongestionControl}). Further requests wait here and
+ * are then sent in one message, as in the group commit of a database. Urgent requests,
+ * such as renewals, are sent first, then releases, then acquisitions.
  * <p>
  * The node timeout of a message begins when the master can work on it: when it is sent,
  * or when the message before it is answered. Pauses of this process do not count, since
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MasterChannel {
 
-	/** How many node timeouts a request that is not urgent may wait before it is sent. */
+	/** How many node timeouts an acquisition may wait before it is sent. */
 	private static final int MAX_WAIT = 10;
 
 	/** Divides the node timeout into the intervals at which timeouts are checked. */
@@ -91,7 +91,7 @@ final class MasterChannel {
 	}
 
 	/**
-	 * Send a request before those that are not urgent.
+	 * Send a request before all releases and acquisitions.
 	 * @param operation calls the node
 	 * @param callback receives the answer, a {@link TimeoutException}, a
 	 * {@link NotSentException} if the request is never sent, or another failure
@@ -103,7 +103,7 @@ final class MasterChannel {
 	}
 
 	/**
-	 * Send a release as an urgent request, or behind all urgent ones if too many wait.
+	 * Send a release after the urgent requests, otherwise like {@link #sendUrgent}.
 	 */
 	<T> void sendRelease(LockRequest request, Supplier<CompletionStage<T>> operation,
 			BiConsumer<@Nullable T, @Nullable Throwable> callback) {
@@ -115,7 +115,7 @@ final class MasterChannel {
 	 * Send the request of a new owner after all others, otherwise like
 	 * {@link #sendUrgent}.
 	 */
-	<T> void send(LockRequest request, Supplier<CompletionStage<T>> operation,
+	<T> void sendLast(LockRequest request, Supplier<CompletionStage<T>> operation,
 			BiConsumer<@Nullable T, @Nullable Throwable> callback) {
 		long maxWait = Math.min(request.lease().toNanos(), MAX_WAIT * this.nodeTimeout);
 		this.waiting.addAcquisition(request.owner(), new Request<>(request, operation, callback, maxWait));
@@ -123,7 +123,7 @@ final class MasterChannel {
 	}
 
 	/**
-	 * Remove a request that is not urgent, unless it has been sent.
+	 * Remove an acquisition, unless it has been sent.
 	 * @return whether the request will never be sent
 	 */
 	boolean withdraw(String owner) {
@@ -183,10 +183,7 @@ final class MasterChannel {
 			if (!this.checkScheduled) {
 				this.updated = now;
 			}
-			boolean exempt = isNextMessageExempt();
-			Message message = new Message(
-					this.waiting.take(CongestionControl.MAX_MESSAGE_SIZE, this.congestion.largestMessage()), exempt,
-					now);
+			Message message = nextMessage(now);
 			this.unanswered.add(message);
 			scheduleCheck();
 			this.node.batch(() -> message.requests.forEach((request) -> request.send(message)));
@@ -194,16 +191,24 @@ final class MasterChannel {
 	}
 
 	private boolean isWindowOpen() {
-		int limited = 0;
-		for (Message message : this.unanswered) {
-			limited += message.exempt ? 0 : 1;
+		if (this.unanswered.size() >= this.congestion.window()) {
+			return false;
 		}
-		return this.unanswered.size() < this.congestion.window()
-				&& (isNextMessageExempt() || limited < this.congestion.windowUnderLoad(this.waiting.hasBacklog()));
+		int nonExempt = 0;
+		for (Message message : this.unanswered) {
+			nonExempt += message.exempt ? 0 : 1;
+		}
+		return isNextMessageExempt() || nonExempt < this.congestion.nonExemptWindow(this.waiting.hasBacklog());
 	}
 
 	private boolean isNextMessageExempt() {
-		return this.waiting.urgent() >= CongestionControl.MAX_MESSAGE_SIZE;
+		return this.waiting.hasUrgentKeys(CongestionControl.MAX_KEYS_PER_MESSAGE);
+	}
+
+	private Message nextMessage(long now) {
+		boolean exempt = isNextMessageExempt();
+		int nonUrgent = this.congestion.nonUrgentKeyLimit();
+		return new Message(this.waiting.take(CongestionControl.MAX_KEYS_PER_MESSAGE, nonUrgent), exempt, now);
 	}
 
 	private void completed(Message message, boolean answered) {
@@ -284,7 +289,7 @@ final class MasterChannel {
 
 		private final List<Request<?>> requests;
 
-		/** Whether it is full of urgent requests, and so ignores the load. */
+		/** Whether it is full of urgent requests. */
 		private final boolean exempt;
 
 		private final long sent;

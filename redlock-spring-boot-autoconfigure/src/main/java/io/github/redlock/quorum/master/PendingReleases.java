@@ -35,7 +35,7 @@ final class PendingReleases {
 	/** Further locks are left to expire. */
 	private static final int MAX_RELEASES = 10_000;
 
-	/** Limits how long the retries delay a renewal. */
+	/** Limits how long the retries delay other requests. */
 	private static final int BATCH_SIZE = 64;
 
 	private final LockNode node;
@@ -68,7 +68,7 @@ final class PendingReleases {
 		}
 	}
 
-	void confirmed(String owner) {
+	void remove(String owner) {
 		if (this.releases.remove(owner) != null) {
 			this.rejected.remove(owner);
 		}
@@ -91,7 +91,7 @@ final class PendingReleases {
 	}
 
 	private void send(LockRequest request) {
-		this.channel.sendUrgent(request, () -> this.node.release(request, LockNode.ALWAYS_TOMBSTONE, false),
+		this.channel.sendRelease(request, () -> this.node.release(request, LockNode.ALWAYS_TOMBSTONE, false),
 				(released, failure) -> retried(request, failure));
 		this.inFlight.add(request.owner());
 	}
@@ -99,7 +99,7 @@ final class PendingReleases {
 	private void retried(LockRequest request, @Nullable Throwable failure) {
 		String owner = request.owner();
 		if (failure == null) {
-			confirmed(owner);
+			remove(owner);
 		}
 		else if (this.releases.remove(owner) != null) {
 			// behind the others, since a master may reject only this one
@@ -109,7 +109,7 @@ final class PendingReleases {
 				this.rejected.putIfAbsent(owner, now);
 			}
 			if (now - this.rejected.getOrDefault(owner, now) > request.lease().toNanos()) {
-				confirmed(owner);
+				remove(owner);
 			}
 		}
 		this.failed |= (failure != null);

@@ -31,27 +31,24 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests that wait in a {@link MasterChannel}, in the order of their priority:
- * <ol>
- * <li>urgent ones, such as renewals and releases,
- * <li>the backlog: releases that have found too many urgent requests,
- * <li>acquisitions.
- * </ol>
+ * The requests that wait in a {@link MasterChannel}, by priority: urgent ones, such as
+ * renewals, then releases, then acquisitions. Amounts are measured in keys, since these
+ * determine the work of the master.
  *
  * @param <R> the type of the requests
  */
 final class RequestQueue<R> {
 
-	/** If so many urgent requests wait, further releases form a backlog. */
-	private static final int MAX_URGENT = 512;
+	/** So many keys of waiting releases are a backlog. */
+	private static final int BACKLOG_KEYS = 512;
 
 	private final Queue<R> urgent = new ArrayDeque<>();
 
-	private final Queue<R> backlog = new ArrayDeque<>();
+	private final Queue<R> releases = new ArrayDeque<>();
 
 	private final Map<String, R> acquisitionsByOwner = new LinkedHashMap<>();
 
-	private final List<Collection<R>> all = List.of(this.urgent, this.backlog, this.acquisitionsByOwner.values());
+	private final List<Collection<R>> all = List.of(this.urgent, this.releases, this.acquisitionsByOwner.values());
 
 	private final ToIntFunction<R> keys;
 
@@ -68,7 +65,7 @@ final class RequestQueue<R> {
 	}
 
 	void addRelease(R request) {
-		((hasBacklog() || this.urgent.size() >= MAX_URGENT) ? this.backlog : this.urgent).add(request);
+		this.releases.add(request);
 	}
 
 	void addAcquisition(String owner, R request) {
@@ -98,13 +95,12 @@ final class RequestQueue<R> {
 	/**
 	 * Remove the requests for one message. Its last request may exceed the limits.
 	 * @param maxKeys how many keys complete the message
-	 * @param usualKeys up to how many keys it is filled with requests that are not urgent
+	 * @param maxNonUrgentKeys how many of them may belong to releases and acquisitions
 	 */
-	List<R> take(int maxKeys, int usualKeys) {
+	List<R> take(int maxKeys, int maxNonUrgentKeys) {
 		List<R> taken = new ArrayList<>();
-		int urgentKeys = maxKeys - move(this.urgent, taken, maxKeys);
-		int room = usualKeys - urgentKeys;
-		room = move(this.backlog, taken, room);
+		int room = Math.min(maxNonUrgentKeys, move(this.urgent, taken, maxKeys));
+		room = move(this.releases, taken, room);
 		move(this.acquisitionsByOwner.values(), taken, room);
 		return taken;
 	}
@@ -121,16 +117,24 @@ final class RequestQueue<R> {
 		return left;
 	}
 
-	int urgent() {
-		return this.urgent.size();
+	boolean hasUrgentKeys(int atLeast) {
+		return hasKeys(this.urgent, atLeast);
 	}
 
 	boolean hasBacklog() {
-		return !this.backlog.isEmpty();
+		return hasKeys(this.releases, BACKLOG_KEYS);
+	}
+
+	private boolean hasKeys(Queue<R> queue, int atLeast) {
+		int missing = atLeast;
+		for (Iterator<R> waiting = queue.iterator(); missing > 0 && waiting.hasNext();) {
+			missing -= this.keys.applyAsInt(waiting.next());
+		}
+		return missing <= 0;
 	}
 
 	boolean isEmpty() {
-		return this.urgent.isEmpty() && this.backlog.isEmpty() && this.acquisitionsByOwner.isEmpty();
+		return this.urgent.isEmpty() && this.releases.isEmpty() && this.acquisitionsByOwner.isEmpty();
 	}
 
 }

@@ -25,7 +25,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.IntStream;
 
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
@@ -164,18 +163,12 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 
 	@Test
 	void sendsSmallerMessagesToASlowMaster() {
-		for (int i = 0; i < 6; i++) {
-			send("slow");
-			pass(30);
-			answer();
-		}
-		send("a");
-		send("b");
+		fillTheWindowOfASlowMaster();
 		for (int i = 0; i < 10; i++) {
 			send("waiting " + i);
 		}
 		answer();
-		assertThat(this.messages.get(this.messages.size() - 1)).hasSizeLessThan(4);
+		assertThat(this.messages.get(this.messages.size() - 1)).startsWith("waiting 0").hasSizeLessThan(4);
 	}
 
 	@Test
@@ -205,15 +198,40 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 		answer();
 		this.loop.execute(() -> {
 			for (int i = 0; i < 2000; i++) {
-				this.channel.sendRelease(request("release", 1), () -> sent("release"), (answer, failure) -> {
-				});
+				release(1);
 			}
 		});
 		int before = this.messages.size();
 		assertThat(before).isLessThan(20);
-		IntStream.range(0, 64).forEach((i) -> sendFirst("renewal"));
-		assertThat(this.messages).hasSize(before + 1);
-		assertThat(this.messages.get(before)).hasSize(64).containsOnly("renewal");
+		sendFirst("renewal", 64);
+		assertThat(this.messages).hasSize(before + 1).last().isEqualTo(List.of("renewal"));
+		sendFirst("small renewal");
+		pass(40);
+		this.messages.get(1).forEach((release) -> answer());
+		assertThat(this.messages.get(before + 1)).startsWith("small renewal", "release");
+	}
+
+	@Test
+	void onlyRenewalsFillTheMessagesToASlowMaster() {
+		fillTheWindowOfASlowMaster();
+		for (int i = 0; i < 50; i++) {
+			release(1);
+			sendFirst("renewal");
+		}
+		answer();
+		List<String> message = this.messages.get(this.messages.size() - 1);
+		assertThat(Collections.frequency(message, "renewal")).isEqualTo(50);
+		assertThat(Collections.frequency(message, "release")).isBetween(1, 3);
+	}
+
+	@Test
+	void aRenewalOvertakesReleasesOfManyKeys() {
+		for (int i = 0; i < 100; i++) {
+			release(64);
+		}
+		sendFirst("renewal");
+		answer();
+		assertThat(this.messages.get(2)).containsExactly("renewal", "release");
 	}
 
 	@Test
@@ -249,12 +267,28 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 
 	private CompletionStage<String> send(String name, int keys) {
 		CompletableFuture<String> first = new CompletableFuture<>();
-		this.loop.execute(() -> this.channel.send(request(name, keys), () -> sent(name), (answer, failure) -> {
+		this.loop.execute(() -> this.channel.sendLast(request(name, keys), () -> sent(name), (answer, failure) -> {
 			if (!((failure != null) ? first.completeExceptionally(failure) : first.complete(answer))) {
 				this.late.add(answer);
 			}
 		}));
 		return first;
+	}
+
+	private void fillTheWindowOfASlowMaster() {
+		for (int millis : List.of(1, 30, 30, 30, 30, 30, 30)) {
+			send("slow");
+			pass(millis);
+			answer();
+		}
+		send("a");
+		send("b");
+	}
+
+	private void release(int keys) {
+		this.loop.execute(
+				() -> this.channel.sendRelease(request("release", keys), () -> sent("release"), (answer, failure) -> {
+				}));
 	}
 
 	private void sendFirst(String name) {
