@@ -33,6 +33,7 @@ import io.github.redlock.interceptor.transaction.CommitPhase;
 import io.github.redlock.interceptor.transaction.TransactionAwareMethodExecutor;
 import io.github.redlock.interceptor.transaction.TransactionListenerRegistrar;
 import io.github.redlock.memory.InMemoryMasters;
+import io.github.redlock.memory.WarmUp;
 import io.github.redlock.quorum.QuorumLocks;
 import io.github.redlock.quorum.QuorumObserver;
 import io.github.redlock.quorum.QuorumRedLockClient;
@@ -136,8 +137,10 @@ public final class RedLockAutoConfiguration {
 				return shutdown.closeLast(new InMemoryMasters(properties.keyPrefix()));
 			}
 			String instanceName = InstanceName.of(configured.getInstanceName(), environment);
-			return shutdown.closeLast(new RedissonMasters(properties.addresses(),
+			Masters masters = shutdown.closeLast(new RedissonMasters(properties.addresses(),
 					properties.redissonSettings(instanceName), customizers.orderedStream().toList()));
+			shutdown.closeLast(WarmUp.schedule(masters)::cancel);
+			return masters;
 		}
 
 		@Bean

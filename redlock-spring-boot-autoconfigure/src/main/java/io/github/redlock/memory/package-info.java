@@ -16,7 +16,7 @@
 
 /**
  * Masters in the memory of this JVM, with the rules of the scripts that run on Redis.
- * They serve {@code redlock.mode=local} and the simulation.
+ * They serve {@code redlock.mode=local}, the simulation, and the warm-up of the engine.
  */
 @NullMarked
 package io.github.redlock.memory;
