@@ -79,7 +79,7 @@ final class Subscriptions {
 	Subscriptions(MasterConnection connection, String firstChannel) {
 		this.connection = connection;
 		this.firstChannel = firstChannel;
-		this.outage = new OutageLogger(Clocks.system(), Level.DEBUG, "it does so again",
+		this.outage = new OutageLogger(Clocks.system(), Level.DEBUG, "it notifies this instance again",
 				"The Redis master " + connection.name() + " notifies this instance of free locks again");
 		connection.onConnected(() -> {
 			this.subscriptions.forEach(Subscription::begin);
