@@ -41,9 +41,10 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class ClockComparisonTests implements Clocks {
 
-	private final List<RecordingMaster> masters = Stream.generate(() -> RecordingMaster.answering(new Granted(1)))
-		.limit(3)
-		.toList();
+	/** The true time. It advances only with each reading, and with {@link #pass}. */
+	private long micros = TimeUnit.DAYS.toMicros(20_000);
+
+	private final List<RecordingMaster> masters = Stream.generate(this::newMaster).limit(3).toList();
 
 	private final Quorum quorum = RecordingMaster.quorum(this.masters, new QuorumSettings(Duration.ofMillis(50),
 			Duration.ofMillis(5), Duration.ofMillis(100), Duration.ofMinutes(1)), this,
@@ -119,7 +120,7 @@ class ClockComparisonTests implements Clocks {
 	 */
 	@ParameterizedTest
 	@ValueSource(ints = { 5, 15, 25, 35 })
-	void quarantinesNoNearMasterBecauseOthersAreFarAway(int pauseMillis) throws Exception {
+	void quarantinesNoNearMasterBecauseOthersAreFarAway(int pauseMillis) {
 		for (int i = 0; i < 3; i++) {
 			compareFromAfar();
 		}
@@ -130,14 +131,14 @@ class ClockComparisonTests implements Clocks {
 		}
 	}
 
-	private List<Integer> compareFromAfar() throws Exception {
+	private List<Integer> compareFromAfar() {
 		List<RecordingMaster> far = this.masters.subList(1, 3);
 		Moment asked = this.comparison.begin();
 		far.forEach((master) -> master.acquired = new CompletableFuture<>());
 		ask(0, 1, 2);
-		Thread.sleep(20);
-		long time = Clocks.system().wallMicros();
-		Thread.sleep(20);
+		pass(20);
+		long time = readMicros();
+		pass(20);
 		far.forEach((master) -> master.answeredAt = time);
 		far.forEach((master) -> master.acquired.complete(new Granted(1)));
 		compare(asked, 0, 1, 2);
@@ -145,8 +146,8 @@ class ClockComparisonTests implements Clocks {
 	}
 
 	@Test
-	void quarantinesNoMasterIfThisMachineWasPausedForAMoment() throws Exception {
-		Thread.sleep(450);
+	void quarantinesNoMasterIfThisMachineWasPausedForAMoment() {
+		pass(450);
 		ask(0, 1, 2);
 		this.suspendedMillis = 4;
 		assertThat(compare(0, 1, 2)).isEmpty();
@@ -201,13 +202,13 @@ class ClockComparisonTests implements Clocks {
 	}
 
 	@Test
-	void quarantinesTheMasterWhoseClockWasSetIfAnotherOneHasFirstRepliedSlowly() throws Exception {
+	void quarantinesTheMasterWhoseClockWasSetIfAnotherOneHasFirstRepliedSlowly() {
 		ClockComparisonTests unknown = new ClockComparisonTests();
 		RecordingMaster slow = unknown.masters.get(1);
 		slow.acquired = new CompletableFuture<>();
 		unknown.others = Condition.UNREACHABLE;
 		unknown.ask(0, 1);
-		Thread.sleep(300);
+		unknown.pass(300);
 		slow.acquired.complete(new Granted(1));
 		unknown.compare(0, 1);
 		unknown.masters.get(0).millisAhead = -200;
@@ -273,15 +274,29 @@ class ClockComparisonTests implements Clocks {
 		return quarantined;
 	}
 
+	private RecordingMaster newMaster() {
+		RecordingMaster master = RecordingMaster.answering(new Granted(1));
+		master.time = this::readMicros;
+		return master;
+	}
+
+	private void pass(long millis) {
+		this.micros += TimeUnit.MILLISECONDS.toMicros(millis);
+	}
+
+	private long readMicros() {
+		return ++this.micros;
+	}
+
 	@Override
 	public long nanoTime() {
-		return Clocks.system().nanoTime() - TimeUnit.SECONDS.toNanos(this.suspendedSeconds)
+		return TimeUnit.MICROSECONDS.toNanos(readMicros()) - TimeUnit.SECONDS.toNanos(this.suspendedSeconds)
 				- TimeUnit.MILLISECONDS.toNanos(this.suspendedMillis);
 	}
 
 	@Override
 	public long wallMicros() {
-		return Clocks.system().wallMicros() + TimeUnit.SECONDS.toMicros(this.secondsAhead)
+		return readMicros() + TimeUnit.SECONDS.toMicros(this.secondsAhead)
 				- TimeUnit.MILLISECONDS.toMicros(this.millisBehind);
 	}
 

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 
 import io.github.redlock.quorum.QuorumObserver;
 import io.github.redlock.quorum.master.AcquireReply;
@@ -50,6 +51,9 @@ final class RecordingMaster implements InvocationHandler {
 	final CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
 
 	final CompletableFuture<AcquireReply> repaired = new CompletableFuture<>();
+
+	/** Returns the true time in microseconds. */
+	LongSupplier time = Clocks.system()::wallMicros;
 
 	/** The offset of the wall clock. */
 	long millisAhead;
@@ -118,7 +122,7 @@ final class RecordingMaster implements InvocationHandler {
 	}
 
 	private TimedReply timed(AcquireReply reply) {
-		long now = (this.answeredAt != 0) ? this.answeredAt : Clocks.system().wallMicros();
+		long now = (this.answeredAt != 0) ? this.answeredAt : this.time.getAsLong();
 		return new TimedReply(reply, now + TimeUnit.MILLISECONDS.toMicros(this.millisAhead), this.server);
 	}
 
