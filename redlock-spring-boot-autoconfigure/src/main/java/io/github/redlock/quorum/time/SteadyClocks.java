@@ -16,8 +16,6 @@
 
 package io.github.redlock.quorum.time;
 
-import java.util.concurrent.TimeUnit;
-
 /**
  * Clocks whose {@link #now()} never goes back: if the wall clock is set back, its reading
  * continues with the monotonic clock. What has expired by one reading has therefore
@@ -76,7 +74,8 @@ public final class SteadyClocks implements Clocks {
 	@Override
 	public synchronized Moment now() {
 		Moment now = this.clocks.now();
-		long elapsed = TimeUnit.NANOSECONDS.toMicros(now.nanos() - this.lastNanos);
+		// rounding the difference instead would lose up to a microsecond with each reading
+		long elapsed = Math.floorDiv(now.nanos(), 1000) - Math.floorDiv(this.lastNanos, 1000);
 		this.lastNanos = now.nanos();
 		this.microsAtLastNanos = Math.max(this.micros, this.microsAtLastNanos + elapsed);
 		if (this.microsAtLastNanos - (now.wallMicros() + this.wallOffset) > MAX_LAG_MICROS) {

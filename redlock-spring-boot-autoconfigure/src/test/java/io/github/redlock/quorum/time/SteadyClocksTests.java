@@ -28,6 +28,8 @@ class SteadyClocksTests implements Clocks {
 
 	private long millis;
 
+	private long nanos;
+
 	private long wallMillis;
 
 	/** How long this process pauses before it reads the wall clock next. */
@@ -82,9 +84,19 @@ class SteadyClocksTests implements Clocks {
 		assertThat(start.until(this.clocks.now())).hasSeconds(15);
 	}
 
+	@Test
+	void keepsRunningIfItIsReadSeveralTimesPerMicrosecond() {
+		Moment start = this.clocks.now();
+		for (int i = 0; i < 1000; i++) {
+			this.nanos += 11;
+			this.clocks.now();
+		}
+		assertThat(this.clocks.now().wallMicros() - start.wallMicros()).isEqualTo(11);
+	}
+
 	@Override
 	public long nanoTime() {
-		return Duration.ofMillis(this.millis).toNanos();
+		return Duration.ofMillis(this.millis).toNanos() + this.nanos;
 	}
 
 	@Override
