@@ -50,7 +50,8 @@ class ManyLeasesTests {
 		burst.forEach((lease) -> lease.thenAccept(Lease::closeAsync));
 		this.world.run(Duration.ofSeconds(8));
 		assertThat(many.stream().filter((lease) -> lease.isDone() && lease.join().isValid()).count()).isEqualTo(leases);
-		assertThat(burst.stream().filter(CompletableFuture::isDone).count()).isGreaterThan(500);
+		assertThat(burst.stream().filter((lease) -> lease.isDone() && !lease.isCompletedExceptionally()).count())
+			.isGreaterThan(500);
 	}
 
 	private List<CompletableFuture<Lease>> request(String prefix, int count) {

@@ -37,7 +37,6 @@ import io.github.redlock.quorum.master.MasterStatus.Condition;
 import io.github.redlock.quorum.master.QueueState;
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
-import io.github.redlock.quorum.time.Moment;
 import io.github.redlock.quorum.time.Timer;
 import org.junit.jupiter.api.Test;
 
@@ -47,7 +46,7 @@ import static org.assertj.core.api.Assertions.within;
 /**
  * Tests for a {@link Round} on masters whose answers are late, missing or different.
  */
-class RoundTests {
+class RoundTests implements Clocks {
 
 	private static final Duration ENDLESS = Duration.ofHours(1);
 
@@ -62,6 +61,9 @@ class RoundTests {
 
 	/** Those of the last quorum. */
 	private List<Master> masters = List.of();
+
+	/** How far the clocks of this process are ahead of those of the system. */
+	private Duration skipped = Duration.ZERO;
 
 	private final EventLoop loop = new EventLoop(Runnable::run, this::never);
 
@@ -80,7 +82,7 @@ class RoundTests {
 	}
 
 	@Test
-	void releasesOnlyOnMastersThatWereAsked() throws Exception {
+	void releasesOnlyOnMastersThatWereAsked() {
 		Master master = suspend();
 		Round first = round(this.quorum, REQUEST);
 		this.loop.submit(first::begin);
@@ -90,7 +92,7 @@ class RoundTests {
 	}
 
 	@Test
-	void sendsPendingReleasesAtOnceWhenAMasterIsBack() throws Exception {
+	void sendsPendingReleasesAtOnceWhenAMasterIsBack() {
 		Master master = suspend();
 		master.releaseLater(REQUEST);
 		this.loop.execute(master::maintain);
@@ -117,7 +119,7 @@ class RoundTests {
 	}
 
 	@Test
-	void aReleaseThatIsAlwaysRejectedDoesNotBlockOthers() throws Exception {
+	void aReleaseThatIsAlwaysRejectedDoesNotBlockOthers() {
 		Master master = this.quorum.masters().get(0);
 		Duration lease = Duration.ofMillis(100);
 		master.releaseLater(new LockRequest(List.of("denied"), "denied", lease.minus(ENDLESS)));
@@ -125,7 +127,7 @@ class RoundTests {
 		this.master.rejectedOwner = "denied";
 		assertThat(releasesOfNextMaintenance(master)).isEqualTo(2);
 		assertThat(releasesOfNextMaintenance(master)).isOne();
-		Thread.sleep(lease.toMillis());
+		this.skipped = this.skipped.plus(lease);
 		assertThat(releasesOfNextMaintenance(master)).isOne();
 		assertThat(releasesOfNextMaintenance(master)).isZero();
 	}
@@ -209,7 +211,7 @@ class RoundTests {
 	}
 
 	@Test
-	void rejectsARepairOvertakenByItsRelease() throws Exception {
+	void rejectsARepairOvertakenByItsRelease() {
 		Quorum quorum = quorum(List.of(this.master, granting(), granting()));
 		suspend(quorum.masters().get(0));
 		Round round = round(quorum, REQUEST);
@@ -312,7 +314,7 @@ class RoundTests {
 		this.loop.execute(() -> round.repair(this.masters.get(index), REQUEST.lease()));
 	}
 
-	private static Round round(Quorum quorum, LockRequest request) {
+	private Round round(Quorum quorum, LockRequest request) {
 		return new Round(quorum, request, now(), 1, SETTINGS.retryMinDelay());
 	}
 
@@ -324,13 +326,19 @@ class RoundTests {
 			.toList();
 	}
 
-	private static Moment now() {
-		return Clocks.system().now();
+	@Override
+	public long nanoTime() {
+		return Clocks.system().nanoTime() + this.skipped.toNanos();
+	}
+
+	@Override
+	public long wallMicros() {
+		return Clocks.system().wallMicros() + TimeUnit.MICROSECONDS.convert(this.skipped);
 	}
 
 	private Quorum quorum(List<RecordingMaster> masters) {
 		List<LockNode> nodes = masters.stream().map(RecordingMaster::node).toList();
-		Quorum quorum = Quorum.of(nodes, SETTINGS, Clocks.system(), this.loop, QuorumObserver.NONE);
+		Quorum quorum = Quorum.of(nodes, SETTINGS, this, this.loop, QuorumObserver.NONE);
 		this.masters = quorum.masters();
 		return quorum;
 	}
@@ -360,14 +368,14 @@ class RoundTests {
 		}));
 	}
 
-	private Master suspend() throws InterruptedException {
+	private Master suspend() {
 		return suspend(this.quorum.masters().get(0));
 	}
 
-	private Master suspend(Master master) throws InterruptedException {
+	private Master suspend(Master master) {
 		this.master.acquired = CompletableFuture.failedFuture(new IllegalStateException("away"));
 		acquire(master);
-		Thread.sleep(150);
+		this.skipped = this.skipped.plusMillis(150);
 		acquire(master);
 		acquire(master);
 		assertThat(master.isSuspended()).isTrue();
