@@ -32,7 +32,21 @@
 -- In a cluster, all keys are on the same shard, since all of them contain the same hash tag.
 -- Redis converts numbers to text slowly. So constants are texts, and a number that is already a text is used as it is.
 -- With each call of the script, Redis allocates its functions anew, and each outer variable that they use. That would slow down every
--- lock, so there are only three top-level functions, which use no outer variables.
+-- lock, so there are few top-level functions, which use no outer variables.
+
+-- Returns whether this is a single server that has the same replication id as when is_member found that it may vote. That id is cheaper
+-- to read than the run_id. It changes with each start and each promotion, and sometimes without them.
+local function is_known_member()
+  if not string.find(ARGV[3], 'run_id', 1, true) then
+    return false
+  end
+  local stored, info = redis.call('mget', KEYS[#KEYS - 1], KEYS[#KEYS]), redis.call('info', 'replication')
+  local run, confirmed = stored[1], stored[2]
+  local _, label_end = string.find(info, 'master_replid:', 1, true)
+  -- is_member stores only ids of 40 digits; a pattern would be slower
+  return run and label_end and string.find(info, 'role:master', 1, true)
+      and confirmed == run .. ' ' .. string.sub(info, label_end + 1, label_end + 40)
+end
 
 -- Returns the functions that a free lock on a voting master does not need. Only those for acquisitions need the time.
 local function slow_path(time)
@@ -375,6 +389,7 @@ local function acquire(slow_path, time, first, last, owner, lease, proposal, ret
   if lease == '0' then
     return string.format('granted %.0f 0', largest_token)
   end
+  -- the proposal is at least the number of tokens, so it suffices unless a token is stored
   local token = proposal
   if largest_token > 0 and largest_token + tokens > tonumber(proposal) then
     token = string.format('%.0f', largest_token + tokens)
@@ -420,38 +435,37 @@ local function release(slow_path, first, last, owner, unanswered, lease, ticket,
   return released and '1' or '0'
 end
 
-local replies, position, last = '', 1, 0
+-- The first acquisition reads the time. Once the master is known to vote, the further ones do not check that again.
 local time, votes, update
+local replies, position, last = '', 1, 0
 while position <= #ARGV[1] do
-  local name, n, owner, a, b, c, d, e, succeeded, reply
-  name, n, owner, a, b, c, d, e, position = struct.unpack('ssssssss', ARGV[1], position)
+  local name, n, owner, arg1, arg2, arg3, arg4, arg5, next_position = struct.unpack('ssssssss', ARGV[1], position)
   local first = last + 1
-  last = n == '1' and first or last + n
+  position, last = next_position, n == '1' and first or last + n
+  local succeeded, reply
   if name == 'acquire' then
     if not time then
-      time = redis.call('time')
-      -- A single server votes if it has the same replication id as when is_member checked it. That id is cheaper to read than the run_id.
-      -- It changes with each start and each promotion, and sometimes without them.
-      if string.find(ARGV[3], 'run_id', 1, true) then
-        local stored, info = redis.call('mget', KEYS[#KEYS - 1], KEYS[#KEYS]), redis.call('info', 'replication')
-        local run, confirmed = stored[1], stored[2]
-        local start = run and string.find(info, 'role:master', 1, true) and string.find(info, 'master_replid:', 1, true)
-        votes = start and confirmed == run .. ' ' .. string.sub(info, start + 14, start + 53)
-      end
+      time, votes = redis.call('time'), is_known_member()
     end
     if not votes then
-      succeeded, reply = pcall(slow_path(time).abstention, a)
+      local lease = arg1
+      succeeded, reply = pcall(slow_path(time).abstention, lease)
       votes = succeeded and not reply
     end
     if votes then
-      succeeded, reply = pcall(acquire, slow_path, time, first, last, owner, a, b, c, d, e)
+      succeeded, reply = pcall(acquire, slow_path, time, first, last, owner, arg1, arg2, arg3, arg4, arg5)
     end
   elseif name == 'release' then
-    succeeded, reply = pcall(release, slow_path, first, last, owner, a, b, c, d)
+    succeeded, reply = pcall(release, slow_path, first, last, owner, arg1, arg2, arg3, arg4)
   else
     update = update or slow_path().update
-    succeeded, reply = pcall(update, name, first, last, owner, a, b)
+    succeeded, reply = pcall(update, name, first, last, owner, arg1, arg2)
   end
   replies = replies .. '\n' .. (succeeded and reply or '!' .. string.gsub(reply, '%s+', ' '))
 end
-return time and time[1] .. string.sub('00000', #time[2]) .. time[2] .. replies or '0' .. replies
+if not time then
+  return '0' .. replies
+end
+-- the microseconds are padded to six digits
+local seconds, micros = time[1], time[2]
+return seconds .. string.sub('00000', #micros) .. micros .. replies
