@@ -87,14 +87,15 @@ public final class LockTable {
 		long stored = token(request.keys());
 		String holder = null;
 		long end = 0;
+		int longestQueue = 0;
 		for (String key : request.keys()) {
+			longestQueue = Math.max(longestQueue, waiting(key).size());
 			Held held = held(key);
 			if (held != null && !held.owner.equals(request.owner())) {
 				holder = (holder != null) ? holder : held.owner;
 				end = Math.max(end, held.end);
 			}
 		}
-		int longestQueue = request.keys().stream().mapToInt((key) -> waiting(key).size()).max().orElse(0);
 		boolean queued = request.ticket() != 0 && (holder != null || longestQueue > 0);
 		Reserved turn = queued ? enterQueues(request, holder != null, stored)
 				: new Reserved(Duration.ZERO, stored, new QueueState(longestQueue, 0));
@@ -265,9 +266,10 @@ public final class LockTable {
 		long reserved = 0;
 		int ahead = 0;
 		long last = 0;
-		boolean waits = request.keys()
-			.stream()
-			.anyMatch((key) -> isHeld(key) && queue(key).contains(request.process()));
+		boolean waits = false;
+		for (String key : request.keys()) {
+			waits = waits || (isHeld(key) && queue(key).contains(request.process()));
+		}
 		for (String key : request.keys()) {
 			ProcessQueue queue = queue(key);
 			boolean free = !isHeld(key);
@@ -284,7 +286,11 @@ public final class LockTable {
 	}
 
 	private void leaveQueues(LockRequest request) {
-		request.keys().stream().filter(this.queues::containsKey).forEach((key) -> queue(key).remove(request.process()));
+		for (String key : request.keys()) {
+			if (this.queues.containsKey(key)) {
+				queue(key).remove(request.process());
+			}
+		}
 	}
 
 	/**

@@ -16,11 +16,11 @@
 
 package io.github.redlock.memory;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Map.Entry;
 import java.util.concurrent.TimeUnit;
 
 import io.github.redlock.quorum.master.QueueState;
@@ -40,6 +40,12 @@ final class ProcessQueue {
 	private static final long RETENTION_MICROS = TimeUnit.SECONDS.toMicros(10);
 
 	private final Map<String, Long> tickets = new HashMap<>();
+
+	private final Comparator<String> byTicket = Comparator.<String>comparingLong(this::ticket)
+		.thenComparing(Comparator.naturalOrder());
+
+	/** The processes that have a ticket, in their order. */
+	private final List<String> processes = new ArrayList<>();
 
 	private @Nullable String reservedFor;
 
@@ -64,8 +70,14 @@ final class ProcessQueue {
 	void enter(String process, long ticket, boolean waitsForOtherKey, long now) {
 		if (isEmptyAt(now)) {
 			this.tickets.clear();
+			this.processes.clear();
 		}
-		this.tickets.merge(process, ticket, Math::max);
+		if (ticket > ticket(process)) {
+			remove(process);
+			this.tickets.put(process, ticket);
+			this.processes.add(process);
+			this.processes.sort(this.byTicket);
+		}
 		if (process.equals(this.reservedFor) && !waitsForOtherKey) {
 			this.reservedFor = null;
 		}
@@ -83,7 +95,7 @@ final class ProcessQueue {
 		String first = first();
 		long next = RESERVATION_MICROS;
 		if (!process.equals(first) && first.equals(this.reservedFor) && isReservationExpired(now)) {
-			this.tickets.remove(first);
+			remove(first);
 			first = first();
 			// others may have crashed with it
 			next = this.length / 2;
@@ -105,27 +117,19 @@ final class ProcessQueue {
 	}
 
 	private String first() {
-		return processes().get(0);
+		return this.processes.get(0);
+	}
+
+	private long ticket(String process) {
+		return this.tickets.getOrDefault(process, Long.MIN_VALUE);
 	}
 
 	List<String> processes() {
-		return this.tickets.entrySet()
-			.stream()
-			.sorted(Comparator.comparing(Entry<String, Long>::getValue).thenComparing(Entry::getKey))
-			.map(Entry::getKey)
-			.toList();
+		return List.copyOf(this.processes);
 	}
 
 	QueueState state(String process) {
-		long own = this.tickets.getOrDefault(process, 0L);
-		int ahead = 0;
-		long last = 0;
-		for (Entry<String, Long> other : this.tickets.entrySet()) {
-			long ticket = other.getValue();
-			ahead += (ticket < own || (ticket == own && other.getKey().compareTo(process) < 0)) ? 1 : 0;
-			last = Math.max(last, ticket);
-		}
-		return new QueueState(ahead, last);
+		return new QueueState(this.processes.indexOf(process), ticket(this.processes.get(this.processes.size() - 1)));
 	}
 
 	boolean contains(String process) {
@@ -134,13 +138,16 @@ final class ProcessQueue {
 
 	void remove(String process) {
 		this.tickets.remove(process);
+		this.processes.remove(process);
 	}
 
 	/**
 	 * Remove a process, unless it is in the queue with a larger ticket.
 	 */
 	void leave(String process, long ticket) {
-		this.tickets.computeIfPresent(process, (same, present) -> (present <= ticket) ? null : present);
+		if (ticket(process) <= ticket) {
+			remove(process);
+		}
 	}
 
 }

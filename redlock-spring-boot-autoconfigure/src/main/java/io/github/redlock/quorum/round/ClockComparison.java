@@ -171,8 +171,11 @@ final class ClockComparison {
 	}
 
 	private static int votes(List<MicrosRange> masters, MicrosRange own, long shift) {
-		return 2 * (int) masters.stream().filter((master) -> master.contains(shift)).count()
-				+ (own.contains(shift) ? 1 : 0);
+		int votes = own.contains(shift) ? 1 : 0;
+		for (MicrosRange master : masters) {
+			votes += master.contains(shift) ? 2 : 0;
+		}
+		return votes;
 	}
 
 }
