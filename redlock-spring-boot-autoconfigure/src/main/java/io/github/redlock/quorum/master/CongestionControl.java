@@ -21,17 +21,17 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Decides how much is sent to a master at a time, since many processes may share a slow
- * one. As in the congestion control of TCP, the size of a message grows linearly, and is
- * halved when an answer is late. A distant master gets a wide window, but only while this
- * process has no more work than the masters can do.
- * <p>
- * The number of renewals does not fall if they wait. Urgent requests therefore ignore the
- * reduced size, and a message that is full of them is exempt from the narrow window.
+ * one.
+ * <ul>
+ * <li>The <b>size</b> of a message grows linearly, and is halved when an answer is late,
+ * as in the congestion control of TCP.
+ * <li>The <b>window</b> is the number of messages that may be unanswered. A distant
+ * master gets a wide one, but only while the masters keep up with this process.
+ * </ul>
+ * Renewals do not become fewer if they wait. Urgent requests therefore ignore the reduced
+ * size, and messages that are full of them may always use the wide window.
  */
 final class CongestionControl {
-
-	/** Limits how long a single message keeps the master busy, in keys. */
-	static final int MAX_KEYS_PER_MESSAGE = 64;
 
 	/** The maximum number of unanswered messages. */
 	private static final int WINDOW = 2;
@@ -47,11 +47,12 @@ final class CongestionControl {
 
 	private final long nodeTimeout;
 
+	/** Whether rounds are waiting for the {@code RoundLimiter}. */
 	private final BooleanSupplier overloaded;
 
 	private boolean unlimited;
 
-	private int nonUrgentKeyLimit = MAX_KEYS_PER_MESSAGE;
+	private int nonUrgentKeyLimit = RequestQueue.MAX_KEYS_PER_MESSAGE;
 
 	/** The timely answers since the size was last changed. */
 	private int answers;
@@ -65,19 +66,21 @@ final class CongestionControl {
 	}
 
 	/**
-	 * Return how many messages may be unanswered.
+	 * Return whether another message may be sent.
+	 * @param unanswered the number of unanswered messages
+	 * @param ordinary how many of them are not full of urgent requests
+	 * @param waiting the requests for the next messages
 	 */
-	int window() {
+	boolean isWindowOpen(int unanswered, int ordinary, RequestQueue<?> waiting) {
+		if (this.unlimited || unanswered < WINDOW) {
+			return true;
+		}
 		boolean distant = this.latency > this.nodeTimeout / HIGH_LATENCY_DIVISOR;
-		return this.unlimited ? Integer.MAX_VALUE : distant ? HIGH_LATENCY_WINDOW : WINDOW;
-	}
-
-	/**
-	 * Return how many of the unanswered messages may be ones that are not exempt.
-	 * @param backlog whether releases have a backlog
-	 */
-	int nonExemptWindow(boolean backlog) {
-		return ((backlog || this.overloaded.getAsBoolean()) && !this.unlimited) ? WINDOW : window();
+		if (!distant || unanswered >= HIGH_LATENCY_WINDOW) {
+			return false;
+		}
+		boolean keepsUp = !this.overloaded.getAsBoolean() && !waiting.hasReleaseBacklog();
+		return keepsUp || ordinary < WINDOW || waiting.hasFullUrgentMessage();
 	}
 
 	void removeWindow() {
@@ -102,7 +105,8 @@ final class CongestionControl {
 		if (processing - this.latency > this.nodeTimeout / 2) {
 			slowDown();
 		}
-		else if (++this.answers >= this.nonUrgentKeyLimit && this.nonUrgentKeyLimit < MAX_KEYS_PER_MESSAGE) {
+		else if (++this.answers >= this.nonUrgentKeyLimit
+				&& this.nonUrgentKeyLimit < RequestQueue.MAX_KEYS_PER_MESSAGE) {
 			// linearly: by one key after as many answers as a message has keys
 			this.answers = 0;
 			this.nonUrgentKeyLimit++;

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * such as renewals, are sent first, then releases, then acquisitions.
  * <p>
  * The node timeout of a message begins when the master can work on it: when it is sent,
- * or when the message before it is answered. Pauses of this process do not count, since
- * an answer may already have arrived.
+ * or when the message before it is answered. Pauses of this process do not count
+ * ({@link AwakeClock}), since an answer may already have arrived.
  * <p>
  * The callback of a request runs as a later task of the event loop. After a timeout, it
  * runs a second time if the answer still arrives.
@@ -56,7 +56,12 @@ final class MasterChannel {
 
 	private final long nodeTimeout;
 
+	private final long checkInterval;
+
 	private final Clocks clocks;
+
+	/** Measures timeouts and round trips. Each check ticks it. */
+	private final AwakeClock awakeClock;
 
 	private final EventLoop loop;
 
@@ -74,17 +79,13 @@ final class MasterChannel {
 
 	private boolean checkScheduled;
 
-	/** The time in nanoseconds that this process was not paused. */
-	private long awake;
-
-	/** When {@code awake} was last updated, by the monotonic clock. */
-	private long updated;
-
 	MasterChannel(LockNode node, Duration nodeTimeout, Clocks clocks, EventLoop loop, CongestionControl congestion,
 			Listener listener) {
 		this.node = node;
 		this.nodeTimeout = nodeTimeout.toNanos();
+		this.checkInterval = this.nodeTimeout / CHECKS_PER_TIMEOUT;
 		this.clocks = clocks;
+		this.awakeClock = new AwakeClock(Duration.ofNanos(this.checkInterval));
 		this.loop = loop;
 		this.congestion = congestion;
 		this.listener = listener;
@@ -181,7 +182,7 @@ final class MasterChannel {
 		drop("the request waited for too long", (request) -> now - request.deadline > 0);
 		while (!this.waiting.isEmpty() && isWindowOpen()) {
 			if (!this.checkScheduled) {
-				this.updated = now;
+				this.awakeClock.resume(now);
 			}
 			Message message = nextMessage(now);
 			this.unanswered.add(message);
@@ -191,24 +192,16 @@ final class MasterChannel {
 	}
 
 	private boolean isWindowOpen() {
-		if (this.unanswered.size() >= this.congestion.window()) {
-			return false;
-		}
-		int nonExempt = 0;
+		int ordinary = 0;
 		for (Message message : this.unanswered) {
-			nonExempt += message.exempt ? 0 : 1;
+			ordinary += message.fullOfUrgent ? 0 : 1;
 		}
-		return isNextMessageExempt() || nonExempt < this.congestion.nonExemptWindow(this.waiting.hasBacklog());
-	}
-
-	private boolean isNextMessageExempt() {
-		return this.waiting.hasUrgentKeys(CongestionControl.MAX_KEYS_PER_MESSAGE);
+		return this.congestion.isWindowOpen(this.unanswered.size(), ordinary, this.waiting);
 	}
 
 	private Message nextMessage(long now) {
-		boolean exempt = isNextMessageExempt();
-		int nonUrgent = this.congestion.nonUrgentKeyLimit();
-		return new Message(this.waiting.take(CongestionControl.MAX_KEYS_PER_MESSAGE, nonUrgent), exempt, now);
+		boolean fullOfUrgent = this.waiting.hasFullUrgentMessage();
+		return new Message(this.waiting.takeMessage(this.congestion.nonUrgentKeyLimit()), fullOfUrgent, now);
 	}
 
 	private void completed(Message message, boolean answered) {
@@ -216,7 +209,7 @@ final class MasterChannel {
 		if (++message.completed < message.requests.size()) {
 			return;
 		}
-		long now = awakeUntil(this.clocks.nanoTime());
+		long now = this.awakeClock.at(this.clocks.nanoTime());
 		if (message.answered) {
 			this.congestion.answered(now - message.awakeAtSending, now - message.timeoutStart);
 		}
@@ -228,19 +221,14 @@ final class MasterChannel {
 		scheduleFlush();
 	}
 
-	// a late check shows that this process was paused
-	private long awakeUntil(long now) {
-		return this.awake + Math.min(now - this.updated, 2 * this.nodeTimeout / CHECKS_PER_TIMEOUT);
-	}
-
-	private long timeLeft() {
+	private long timeLeftAtLastCheck() {
 		Message first = this.unanswered.peek();
-		return (first != null) ? this.nodeTimeout - (this.awake - first.timeoutStart) : Long.MAX_VALUE;
+		return (first != null) ? first.timeoutStart + this.nodeTimeout - this.awakeClock.atLastTick() : Long.MAX_VALUE;
 	}
 
 	private void scheduleCheck() {
 		if (!this.unanswered.isEmpty() && !this.checkScheduled) {
-			long pause = Math.min(timeLeft(), this.nodeTimeout / CHECKS_PER_TIMEOUT);
+			long pause = Math.min(timeLeftAtLastCheck(), this.checkInterval);
 			this.loop.schedule(this::check, Duration.ofNanos(Math.max(0, pause)));
 			this.checkScheduled = true;
 		}
@@ -249,16 +237,14 @@ final class MasterChannel {
 	// fails only what the previous check found overdue: replies were read in between
 	private void check() {
 		this.checkScheduled = false;
-		if (timeLeft() <= 0) {
+		if (timeLeftAtLastCheck() <= 0) {
 			this.congestion.slowDown();
 		}
-		while (timeLeft() <= 0) {
+		while (timeLeftAtLastCheck() <= 0) {
 			this.listener.missed();
 			this.unanswered.remove().timeOut();
 		}
-		long now = this.clocks.nanoTime();
-		this.awake = awakeUntil(now);
-		this.updated = now;
+		this.awakeClock.tick(this.clocks.nanoTime());
 		scheduleCheck();
 		scheduleFlush();
 	}
@@ -289,24 +275,25 @@ final class MasterChannel {
 
 		private final List<Request<?>> requests;
 
-		/** Whether it is full of urgent requests. */
-		private final boolean exempt;
+		private final boolean fullOfUrgent;
 
+		/** By the monotonic clock. */
 		private final long sent;
 
 		private final long awakeAtSending;
 
+		/** When the master could begin to work on it, by the {@link AwakeClock}. */
 		private long timeoutStart;
 
 		private int completed;
 
 		private boolean answered = true;
 
-		Message(List<Request<?>> requests, boolean exempt, long sent) {
+		Message(List<Request<?>> requests, boolean fullOfUrgent, long sent) {
 			this.requests = requests;
-			this.exempt = exempt;
+			this.fullOfUrgent = fullOfUrgent;
 			this.sent = sent;
-			this.awakeAtSending = awakeUntil(sent);
+			this.awakeAtSending = MasterChannel.this.awakeClock.at(sent);
 			this.timeoutStart = this.awakeAtSending;
 		}
 

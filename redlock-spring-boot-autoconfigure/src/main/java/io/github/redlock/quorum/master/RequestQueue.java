@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class RequestQueue<R> {
 
+	/** Limits how long a single message keeps the master busy. */
+	static final int MAX_KEYS_PER_MESSAGE = 64;
+
 	/** So many keys of waiting releases are a backlog. */
 	private static final int BACKLOG_KEYS = 512;
 
@@ -94,12 +97,11 @@ final class RequestQueue<R> {
 
 	/**
 	 * Remove the requests for one message. Its last request may exceed the limits.
-	 * @param maxKeys how many keys complete the message
-	 * @param maxNonUrgentKeys how many of them may belong to releases and acquisitions
+	 * @param maxNonUrgentKeys how many keys may belong to releases and acquisitions
 	 */
-	List<R> take(int maxKeys, int maxNonUrgentKeys) {
+	List<R> takeMessage(int maxNonUrgentKeys) {
 		List<R> taken = new ArrayList<>();
-		int room = Math.min(maxNonUrgentKeys, move(this.urgent, taken, maxKeys));
+		int room = Math.min(maxNonUrgentKeys, move(this.urgent, taken, MAX_KEYS_PER_MESSAGE));
 		room = move(this.releases, taken, room);
 		move(this.acquisitionsByOwner.values(), taken, room);
 		return taken;
@@ -117,11 +119,11 @@ final class RequestQueue<R> {
 		return left;
 	}
 
-	boolean hasUrgentKeys(int atLeast) {
-		return hasKeys(this.urgent, atLeast);
+	boolean hasFullUrgentMessage() {
+		return hasKeys(this.urgent, MAX_KEYS_PER_MESSAGE);
 	}
 
-	boolean hasBacklog() {
+	boolean hasReleaseBacklog() {
 		return hasKeys(this.releases, BACKLOG_KEYS);
 	}
 

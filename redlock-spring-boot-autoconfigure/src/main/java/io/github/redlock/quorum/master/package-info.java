@@ -19,9 +19,11 @@
  * interface to a server. {@link io.github.redlock.quorum.master.Master} adds what this
  * process knows of the server's health, and repeats releases that the server has not
  * confirmed. {@code MasterChannel} decides which requests are sent when, and how long to
- * wait for their answers. {@link io.github.redlock.quorum.master.VotingRight} tracks
- * whether the server may vote, and {@link io.github.redlock.quorum.master.ObservedClock}
- * whether its wall clock was set.
+ * wait for their answers: {@code RequestQueue} has the priorities,
+ * {@code CongestionControl} the limits, and {@code AwakeClock} leaves out the pauses of
+ * this process. {@link io.github.redlock.quorum.master.VotingRight} tracks whether the
+ * server may vote, and {@link io.github.redlock.quorum.master.ObservedClock} whether its
+ * wall clock was set.
  */
 @NullMarked
 package io.github.redlock.quorum.master;

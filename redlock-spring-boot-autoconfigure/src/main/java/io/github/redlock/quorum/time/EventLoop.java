@@ -103,7 +103,9 @@ public final class EventLoop implements Executor, Timer {
 	}
 
 	/**
-	 * Schedule a task that runs as with {@link #executeForCaller}.
+	 * Schedule the timeout or the pause of a caller. Thousands may be due at once, so the
+	 * task first passes the {@link Throttle}. Like every scheduled task, it then runs
+	 * after the replies that have arrived, which may cancel it.
 	 */
 	public Cancellable scheduleForCaller(Runnable task, Duration delay) {
 		return schedule(task, delay, (due) -> executeForCaller(() -> executeAfterReplies(due)));
