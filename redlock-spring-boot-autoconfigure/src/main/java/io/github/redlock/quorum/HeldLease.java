@@ -245,9 +245,11 @@ final class HeldLease implements Lease {
 	private synchronized void trust(Grant grant) {
 		this.grant = grant;
 		Timer.Cancellable former = this.nextCheck;
+		// after half of the lease, a renewal is late
+		Duration delay = Durations.min(Durations.divide(this.options.lease(), 2), MAX_CHECK_DELAY);
 		this.nextCheck = this.quorum.loop()
 			.independentTimer()
-			.schedule(this::checkExpiry, Durations.min(remaining(), MAX_CHECK_DELAY));
+			.schedule(this::checkExpiry, Durations.min(remaining(), delay));
 		former.cancel();
 	}
 

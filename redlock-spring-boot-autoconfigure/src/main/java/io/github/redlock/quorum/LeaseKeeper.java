@@ -162,13 +162,14 @@ final class LeaseKeeper {
 	}
 
 	/**
-	 * Log a warning if less than half of the lease is left, although it is renewed.
+	 * Log a warning if less than half of the lease is left, although it is renewed. In
+	 * the last lease before {@code maxHold}, that is expected.
 	 */
 	void warnIfLate() {
 		Duration left = this.lease.remaining();
 		LockOptions options = this.lease.options();
-		if (options.renew() && !this.stopped && options.maxHold() == null && !left.isZero()
-				&& left.multipliedBy(2).compareTo(options.lease()) < 0) {
+		boolean late = !left.isZero() && left.multipliedBy(2).compareTo(options.lease()) < 0;
+		if (late && options.renew() && !this.stopped && leaseToRequest().compareTo(options.lease()) >= 0) {
 			this.quorum.renewalLogger()
 				.failed("renewal", "The lock on " + this.lease.keys() + " was not renewed in time: it expires in "
 						+ left.toMillis() + " ms");

@@ -1,0 +1,91 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.quorum;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+
+import io.github.redlock.Lease;
+import io.github.redlock.quorum.master.OutageLogger;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests for the warning that precedes the loss of a lease.
+ */
+class LateRenewalTests {
+
+	private static final Logger logger = Logger.getLogger(OutageLogger.class.getName());
+
+	private final PausedWorld world = new PausedWorld();
+
+	private final List<String> warnings = new CopyOnWriteArrayList<>();
+
+	@BeforeEach
+	void recordWarnings() {
+		logger.setFilter((record) -> {
+			if (record.getLevel() == Level.WARNING && record.getMessage().contains("[late] was not renewed in time")) {
+				this.warnings.add(record.getMessage());
+			}
+			return true;
+		});
+	}
+
+	@AfterEach
+	void stopRecording() {
+		logger.setFilter(null);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "PT5S,", "PT1S,", "PT0.2S,", "PT5S, PT1H", "PT0.2S, PT1H" })
+	void warnsOnceBeforeTheLeaseIsLost(Duration length, @Nullable Duration maxHold) {
+		Lease lease = acquire(length, maxHold);
+		this.world.run(length.multipliedBy(2));
+		assertThat(this.warnings).isEmpty();
+		this.world.loseRenewals(true);
+		while (lease.isValid() && this.warnings.isEmpty()) {
+			this.world.run(Duration.ofMillis(1));
+		}
+		assertThat(lease.remaining()).isGreaterThan(length.dividedBy(4));
+		this.world.run(length);
+		assertThat(lease.isValid()).isFalse();
+		assertThat(this.warnings).hasSize(1);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "PT5S, PT3S", "PT5S, PT5S", "PT5S, PT12S", "PT0.2S, PT0.7S" })
+	void doesNotWarnWhenTheLeaseReachesMaxHold(Duration length, Duration maxHold) {
+		Lease lease = acquire(length, maxHold);
+		this.world.run(maxHold);
+		assertThat(lease.isValid()).isFalse();
+		assertThat(this.warnings).isEmpty();
+	}
+
+	private Lease acquire(Duration length, @Nullable Duration maxHold) {
+		LockOptions options = new LockOptions(length, Duration.ZERO).withMaxHold(maxHold);
+		return this.world.process().acquireAsync(List.of("late"), options).join();
+	}
+
+}
