@@ -40,7 +40,7 @@ final class Habits {
 
 	private static final int MANY_PROCESSES = 12;
 
-	/** More than the maximum number of concurrent rounds. */
+	/** They arrive at once, and are far more than the masters can serve in a lease. */
 	private static final int LOAD = 500;
 
 	private static final long MILLIS = SimulatedWorld.MILLIS;

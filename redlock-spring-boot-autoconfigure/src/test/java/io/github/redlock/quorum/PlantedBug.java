@@ -88,10 +88,10 @@ enum PlantedBug {
 	/** An acquire that arrives after its release puts its process into the queue. */
 	LATE_ACQUIRE_QUEUED("L4"),
 
-	/** Renewals have the lowest priority. */
+	/** A renewal is sent after the acquisitions that are already waiting. */
 	RENEWALS_LAST("L5", Setting.LOADED),
 
-	/** An answer counts only if it arrives soon after the request. */
+	/** The timeout of an acquisition includes the time in the queue. */
 	TIMEOUT_FROM_QUEUEING("L5", Setting.LOADED),
 
 	/** An acquisition needs the grants of all masters. */

@@ -324,8 +324,8 @@ final class SimulatedClient implements Clocks, Timer {
 		return this.paused;
 	}
 
-	boolean isOverloaded() {
-		return this.limiter.waiting() > 0;
+	int waitingRounds() {
+		return this.limiter.waiting();
 	}
 
 	boolean isIdle() {

@@ -17,7 +17,9 @@
 package io.github.redlock.quorum;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -51,6 +53,10 @@ final class SimulatedNode implements LockNode {
 	private final String name;
 
 	private final @Nullable PlantedBug bug;
+
+	private final Queue<Overtaken> overtaken = new ArrayDeque<>();
+
+	private long acquisitions;
 
 	private LongSupplier agreedTime = () -> 0;
 
@@ -103,7 +109,17 @@ final class SimulatedNode implements LockNode {
 		boolean late = waited > Simulation.SETTINGS.nodeTimeout().toNanos();
 		CompletionStage<TimedReply> reply = send(
 				timed(() -> this.master.acquire(request, this.client.proposal(proposal))));
-		return (late && this.bug == PlantedBug.TIMEOUT_FROM_QUEUEING) ? new CompletableFuture<>() : reply;
+		this.acquisitions++;
+		while (!this.overtaken.isEmpty() && this.overtaken.peek().position <= this.acquisitions) {
+			this.overtaken.remove().turn.complete(null);
+		}
+		return (late && this.bug == PlantedBug.TIMEOUT_FROM_QUEUEING) ? afterTimeout(reply) : reply;
+	}
+
+	private <T> CompletionStage<T> afterTimeout(CompletionStage<T> reply) {
+		CompletableFuture<Void> timedOut = new CompletableFuture<>();
+		this.client.schedule(() -> timedOut.complete(null), Simulation.SETTINGS.nodeTimeout().multipliedBy(2));
+		return timedOut.thenCompose((now) -> reply);
 	}
 
 	@Override
@@ -137,8 +153,11 @@ final class SimulatedNode implements LockNode {
 	@Override
 	public CompletionStage<Boolean> extend(LockRequest request) {
 		this.client.requests(request.owner());
-		if (this.bug == PlantedBug.RENEWALS_LAST && this.client.isOverloaded()) {
-			return new CompletableFuture<>();
+		if (this.bug == PlantedBug.RENEWALS_LAST && this.client.waitingRounds() > 0) {
+			Overtaken renewal = new Overtaken(this.acquisitions + this.client.waitingRounds(),
+					new CompletableFuture<>());
+			this.overtaken.add(renewal);
+			return renewal.turn.thenCompose((now) -> send(() -> this.master.extend(request)));
 		}
 		return send(() -> this.master.extend(request));
 	}
@@ -299,6 +318,16 @@ final class SimulatedNode implements LockNode {
 			return this.world.between(0, 300 * SimulatedWorld.MILLIS);
 		}
 		return this.client.distance() + this.world.between(100_000, 3 * SimulatedWorld.MILLIS);
+	}
+
+	/**
+	 * A renewal that {@link PlantedBug#RENEWALS_LAST} has put behind acquisitions.
+	 *
+	 * @param position the number of the last acquisition that is sent before it
+	 * @param turn completes when that one has been sent
+	 */
+	private record Overtaken(long position, CompletableFuture<Void> turn) {
+
 	}
 
 }
