@@ -118,7 +118,7 @@ class ArchitectureTests {
 			.orShould()
 			.dependOnClassesThat()
 			.haveNameMatching(
-					"org\\.redisson\\.(RedissonTopic|client\\.RedisConnection|client\\.protocol\\.CommandData|connection\\.(ConnectionManager|MasterSlaveEntry))")
+					"org\\.redisson\\.(RedissonObject|RedissonTopic|client\\.RedisConnection|client\\.protocol\\.CommandData|connection\\.(ConnectionManager|MasterSlaveEntry))")
 			.check(CLASSES);
 	}
 

@@ -18,8 +18,6 @@ package io.github.redlock.redisson;
 
 import java.util.List;
 
-import org.redisson.RedissonObject;
-
 /**
  * The names of the Redis keys and channels that belong to a lock.
  *
@@ -33,7 +31,7 @@ record LockKeys(String prefix, String tag) {
 	static final String HASH_TAG = "{redlock}:";
 
 	/** The prefix of the channels on which Redisson's own locks publish a release. */
-	private static final String CHANNEL_PREFIX = "redisson_lock__channel";
+	private static final String CHANNEL_PREFIX = "redisson_lock__channel:";
 
 	static LockKeys of(String prefix, boolean shard) {
 		return new LockKeys(prefix, shard ? HASH_TAG : "");
@@ -49,7 +47,8 @@ record LockKeys(String prefix, String tag) {
 	 * @return the channel, the same as for Redisson's own lock of that name
 	 */
 	String channel(String name) {
-		return RedissonObject.prefixName(CHANNEL_PREFIX, lock(name));
+		String lock = lock(name);
+		return CHANNEL_PREFIX + (lock.contains("{") ? lock : "{" + lock + "}");
 	}
 
 	/**

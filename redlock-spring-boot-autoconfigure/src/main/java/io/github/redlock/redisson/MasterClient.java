@@ -53,7 +53,7 @@ import org.springframework.util.ReflectionUtils;
  * connection, which costs more than everything else.
  * <p>
  * The only class that uses internals of Redisson: if a new release changes them, the
- * changes belong here.
+ * changes belong here. Others only name commands, with the types of its low-level client.
  */
 final class MasterClient implements LockScript.Sender {
 
