@@ -91,7 +91,7 @@ final class Acquisition implements CallerQueues.Caller {
 	/** Whether the last round failed because there was no quorum. */
 	private boolean withoutQuorum;
 
-	/** Whether the caller no longer waits. It stays in the queues while it holds. */
+	/** Whether the caller no longer waits. A holder stays in the queues. */
 	private boolean doneWaiting;
 
 	private boolean succeeded;
@@ -166,9 +166,9 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	/**
-	 * Give up, unless this caller has become the first, or the first one has found no
-	 * quorum. The masters may have recovered since, so they are asked once. After the
-	 * first round, {@code roundDecided} enforces the wait time.
+	 * Give up, or ask the masters once: if this caller is now the first, or if the first
+	 * one has found no quorum, since the masters may have recovered. After the first
+	 * round, {@code roundDecided} enforces the wait time.
 	 */
 	private void queueingTimedOut() {
 		CallerQueues<Acquisition> callers = this.context.callers();

@@ -112,9 +112,9 @@
  * in both, a key would need one expiry for each owner, and a process one ticket for each
  * mode. A release would notify all readers at the head of the queue, and readers need no
  * write-back. In this process, {@code CallerQueues} would have to let several callers
- * pass, but never pass a lock from a reader to a writer. {@code AcquireReply.Busy} and
- * {@code Replies} would have to expect several holders, and {@code GuardedTask} decides
- * what covers a nested call.
+ * pass, but never pass a lock from a reader to a writer, and {@code Announcements} needs
+ * a topic for each mode. {@code AcquireReply.Busy} and {@code Replies} would have to
+ * expect several holders, and {@code GuardedTask} decides what covers a nested call.
  * </ul>
  * <h2>Literature</h2>
  * <ul>

@@ -27,10 +27,10 @@
 --   whether the caller has known this master before (1 or 0)
 --   the time on which the masters agree, or 0 if the caller does not know it
 -- Returns the time of this master if any operation is an acquisition, or else 0. Then one line for each operation: its reply, or
--- '!' and the text of its error. Redis sends a text faster than an array.
+-- '!' and the text of its error. Redis sends a string faster than an array.
 --
 -- In a cluster, all keys are on the same shard, since all of them contain the same hash tag.
--- Redis converts numbers to text slowly. So constants are texts, and a number that is already a text is used as it is.
+-- Redis converts numbers to text slowly. So constants are strings, and a number that is already a string is used as it is.
 -- With each call of the script, Redis allocates its functions anew, and each outer variable that they use. That would slow down every
 -- lock, so there are few top-level functions, which use no outer variables.
 
@@ -216,8 +216,8 @@ local function slow_path(time)
   -- back.
   local function remaining_lease(lock)
     local value = call('hscan', lock, '0')[2][2]
-    local granted = tonumber(string.match(value or '', '^%d+') or 0)
-    return math.min(granted, call('pttl', lock)), value
+    local granted_lease = tonumber(string.match(value or '', '^%d+') or 0)
+    return math.min(granted_lease, call('pttl', lock)), value
   end
 
   -- Returns 1 if the owner holds a lock, or else 0. Returns nil if the key is of another type, which belongs to nobody.
@@ -234,10 +234,11 @@ local function slow_path(time)
   -- Decides whether locks of which at least one is held, or has a queue, can be granted.
   -- Returns the reply if they cannot, or else nil, the lease, and the largest ticket in the queues.
   local function contend(first, last, owner, lease, largest_token, ticket)
+    local inspection = lease == '0'
     local holder, remaining, latest = nil, 0, nil
     for i = first, last do
       local owned = is_owner(KEYS[i], owner)
-      if owned == 1 and lease ~= '0' then
+      if owned == 1 and not inspection then
         -- a late request must not shorten the lock
         lease = math.max(lease, (remaining_lease(KEYS[i])))
       elseif call('exists', KEYS[i]) == 1 then
@@ -246,9 +247,9 @@ local function slow_path(time)
         holder = string.gsub(held[1] or 'foreign', '[%s%c]', '_')
         local ttl = call('pttl', KEYS[i])
         -- if more than the granted lease is left, the clock was set back; only the owners of this library have a lease
-        local granted = #holder == 32 and not string.find(holder, '%X') and tonumber(string.match(held[2], '^(%d+) '))
-        if granted and ttl > granted then
-          ttl = granted
+        local granted_lease = #holder == 32 and not string.find(holder, '%X') and tonumber(string.match(held[2], '^(%d+) '))
+        if granted_lease and ttl > granted_lease then
+          ttl = granted_lease
           redis.pcall('pexpire', KEYS[i], ttl)
         end
         if not latest or ttl < 0 or (remaining >= 0 and ttl > remaining) then
@@ -261,7 +262,7 @@ local function slow_path(time)
     if ticket ~= '0' then
       ahead, largest_ticket, reserved = enter_queues(first, last, string.sub(owner, 1, 8), ticket, holder ~= nil)
     end
-    if lease == '0' then
+    if inspection then
       for i = first, last do
         ahead = math.max(ahead, call('zcard', 'redlock:queue:' .. KEYS[i]))
       end
@@ -358,11 +359,11 @@ end
 --   granted token ticket                                    only the first word if the token is the proposed one and nobody is waiting
 --   held ms token holder ahead ticket latest lease name     by others: the ms until the last lock expires or -1, the largest token, an
 --                                                           owner, and the owner of the lock that expires last, and its value
---   reserved ms token ahead ticket                          free, but kept for another process for so long
+--   reserved ms token ahead ticket                          free, but kept for another process for this long
 --   released                                                refused because of a tombstone
 -- or why this master does not vote:
---   recovering ms step                                      in quarantine for so long; by how many ms the clock was set, or 0
---   new since ms                                            without data since then, and for so long
+--   recovering ms step                                      in quarantine for this long; by how many ms the clock was set, or 0
+--   new since ms                                            without data since then, and for this long
 --   unreplicated                                            a primary that no replica has acknowledged for 10 s
 local function acquire(slow_path, time, first, last, owner, lease, proposal, retention, ticket, tokens)
   local call = redis.call

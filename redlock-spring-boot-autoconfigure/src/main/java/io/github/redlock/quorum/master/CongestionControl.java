@@ -28,8 +28,8 @@ import java.util.function.BooleanSupplier;
  * <li>The <b>window</b> is the number of messages that may be unanswered. A distant
  * master gets a wide one, but only while the masters keep up with this process.
  * </ul>
- * Renewals do not become fewer if they wait. Urgent requests therefore ignore the reduced
- * size, and messages that are full of them may always use the wide window.
+ * Delaying renewals does not reduce their number. Urgent requests therefore ignore the
+ * reduced size, and messages that are full of them may always use the wide window.
  */
 final class CongestionControl {
 

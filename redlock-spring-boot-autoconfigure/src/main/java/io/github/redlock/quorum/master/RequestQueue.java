@@ -42,7 +42,7 @@ final class RequestQueue<R> {
 	/** Limits how long a single message keeps the master busy. */
 	static final int MAX_KEYS_PER_MESSAGE = 64;
 
-	/** So many keys of waiting releases are a backlog. */
+	/** The threshold of a backlog, in keys that wait for their release. */
 	private static final int BACKLOG_KEYS = 512;
 
 	private final Queue<R> urgent = new ArrayDeque<>();

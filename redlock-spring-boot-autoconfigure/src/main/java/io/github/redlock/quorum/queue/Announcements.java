@@ -77,10 +77,28 @@ public final class Announcements {
 	}
 
 	/**
-	 * Return the indexes of the masters on which this process is next, or may be.
-	 * @return the mutable set, which all listeners of the topic share
+	 * Return on how many masters this process is next, or may be. All listeners of a
+	 * topic share this count.
 	 */
-	BitSet readyMasters(Topic topic) {
+	int readyMasters(Topic topic) {
+		return ready(topic).cardinality();
+	}
+
+	/**
+	 * Count masters as ready without an announcement.
+	 */
+	void assumeReady(Topic topic, List<Master> masters) {
+		masters.forEach((master) -> ready(topic).set(master.index()));
+	}
+
+	/**
+	 * Forget the announcements so far.
+	 */
+	void reset(Topic topic) {
+		ready(topic).clear();
+	}
+
+	private BitSet ready(Topic topic) {
 		Subscription subscription = this.subscriptions.get(topic);
 		return (subscription != null) ? subscription.ready : new BitSet(0);
 	}
@@ -127,7 +145,7 @@ public final class Announcements {
 			boolean again = this.confirmed.get(master.index());
 			this.confirmed.set(master.index());
 			if (!again && this.confirmed.cardinality() == this.quorum.majority()) {
-				// a release may have been missed before
+				// a release may have been missed, so act as if all had announced one
 				this.ready.set(0, this.quorum.size());
 				announced(master, 0);
 			}

@@ -17,7 +17,6 @@
 package io.github.redlock.quorum.queue;
 
 import java.time.Duration;
-import java.util.BitSet;
 import java.util.List;
 
 import io.github.redlock.quorum.master.Master;
@@ -101,7 +100,7 @@ public final class RetrySchedule {
 	 * Forget the earlier announcements, because the masters are about to be asked.
 	 */
 	public void resetAnnouncements() {
-		this.announcements.readyMasters(this.topic).clear();
+		this.announcements.reset(this.topic);
 	}
 
 	/**
@@ -125,9 +124,9 @@ public final class RetrySchedule {
 			this.subscription = this.announcements.subscribe(this.topic, this::announced);
 		}
 		this.state = State.AWAITING_TURN;
-		BitSet ready = this.announcements.readyMasters(this.topic);
-		Duration pause = ready.isEmpty() ? longest : Durations.min(longest, longestAfterAnnouncement(0));
-		granted.forEach((master) -> ready.set(master.index()));
+		boolean announcedDuringRound = this.announcements.readyMasters(this.topic) > 0;
+		Duration pause = announcedDuringRound ? Durations.min(longest, longestAfterAnnouncement(0)) : longest;
+		this.announcements.assumeReady(this.topic, granted);
 		scheduleRound(isNext() ? Duration.ZERO : pause);
 	}
 
@@ -139,11 +138,11 @@ public final class RetrySchedule {
 	}
 
 	private boolean isNext() {
-		return this.announcements.readyMasters(this.topic).cardinality() >= this.quorum.majority();
+		return this.announcements.readyMasters(this.topic) >= this.quorum.majority();
 	}
 
-	// the processes ahead may have crashed, or other masters may be down; with all
-	// releases, a process also hears of its own, and would retry again and again
+	// the processes ahead may have crashed, or other masters may be down; a process that
+	// subscribes to all releases also hears its own, and would retry again and again
 	private Duration longestAfterAnnouncement(int ahead) {
 		return this.topic.allReleases() ? MAX_PAUSE : this.quorum.nodeTimeout().multipliedBy(ahead + 1L);
 	}

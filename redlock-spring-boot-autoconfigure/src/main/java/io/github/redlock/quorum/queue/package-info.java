@@ -22,24 +22,36 @@
  * only the first one asks the masters.
  * <li>It asks with a <b>ticket</b> ({@link io.github.redlock.quorum.queue.Tickets}). A
  * master that refuses puts the process into its <b>queue</b>, and replies how many are
- * <b>ahead</b>.
+ * <b>ahead</b>. A request for several keys waits for one held key at a time.
+ * <li>The refusals name the <b>holder</b>. It is certain if a majority names it, and
+ * likely if the masters that have not voted could make up that majority.
+ * <li>The process opens a <b>subscription</b>
+ * ({@link io.github.redlock.quorum.queue.Announcements}), and then asks once more, since
+ * it may have missed a release. The subscription stays open briefly for the next caller.
  * <li>When the lock is released, the masters <b>announce</b> that to the first processes
- * in the queue ({@link io.github.redlock.quorum.queue.Announcements}).
- * {@link io.github.redlock.quorum.queue.RetrySchedule} then begins the next round. If
- * announcements are missing, it begins after a <b>pause</b> of at most a second.
- * <li>A free lock is <b>reserved</b> for the first process, but only for a while after
- * another one has requested it, since the first one may have crashed.
- * <li>If callers have queued in the process, the lock passes from caller to caller. At
- * the end of this <b>batch</b> ({@link io.github.redlock.quorum.round.Grant}), it is
- * released, and the next caller asks the masters, behind the processes that wait there.
- * <li>A caller that gives up <b>leaves</b> the queues.
+ * in the queue. {@link io.github.redlock.quorum.queue.RetrySchedule} begins the next
+ * round once a majority has announced that this process is next, or has granted the last
+ * round.
+ * <li>Otherwise, the round begins after a <b>pause</b>: until the lease expires, and at
+ * most a second. After an announcement, it is one node timeout for this process and for
+ * each one ahead.
+ * <li>A free lock is <b>reserved</b> for the first process, which may have crashed. The
+ * reservation expires shortly after another process asks, and the first one loses its
+ * place.
+ * <li>If callers have queued in the process, the lock passes from caller to caller. Their
+ * fencing tokens come from a <b>token range</b> that the round has obtained. At the end
+ * of this <b>batch</b> ({@link io.github.redlock.quorum.round.Grant}), the lock is
+ * released. Then the next caller asks the masters, behind the processes that wait there.
+ * <li>A caller that gives up <b>leaves</b> the queues, or passes its place on to the next
+ * caller for the same keys.
  * </ol>
  * Four further concepts apply if the masters name no holder, or the holder does not
  * queue:
  * <ul>
- * <li>In a <b>split vote</b>, contenders are granted a minority each. They release it,
- * stay in the queues, and the smallest ticket wins the next round.
- * <li>A random <b>back-off</b> limits the pause after such a round.
+ * <li>In a <b>split vote</b>, each contender wins only a minority. They release it, stay
+ * in the queues, and the smallest ticket wins the next round.
+ * <li>A random <b>back-off</b> limits the wait for slow masters in such a round, and the
+ * pause after it.
  * <li>Even after its wait time, a caller tries a few <b>extra rounds</b> until it knows a
  * holder. Otherwise, all contenders could fail although the lock is free.
  * <li>A <b>foreign holder</b>, such as Redisson, ignores the queue. A process that has

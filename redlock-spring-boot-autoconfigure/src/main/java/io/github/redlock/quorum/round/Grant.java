@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public record Grant(Round round, Moment start, long token, Moment validSince, Duration validity) {
 
 	/** A lease is passed on only while at most a tenth of it has elapsed. */
-	private static final int ELAPSED_DIVISOR = 10;
+	private static final int CONSUMED_DIVISOR = 10;
 
 	/**
 	 * How many callers of one process may hold a lock in a row. Then other processes can
@@ -69,13 +69,14 @@ public record Grant(Round round, Moment start, long token, Moment validSince, Du
 	 */
 	public @Nullable Grant next(Duration lease, Duration atLeast, Quorum quorum) {
 		Moment now = quorum.clocks().now();
-		Duration elapsed = quorum.settings().validityOf(lease).minus(remainingAt(now));
-		boolean batchEnded = this.round.start().until(now).compareTo(MAX_BATCH_DURATION) >= 0;
-		boolean enough = elapsed.compareTo(Durations.divide(lease, ELAPSED_DIVISOR)) <= 0
-				&& lease.minus(elapsed).compareTo(atLeast) >= 0;
-		boolean ended = this.token == this.round.lastToken() || batchEnded || !enough || elapsed.isNegative()
-				|| !lease.equals(this.round.request().lease());
-		return ended ? null : new Grant(this.round, now, this.token + 1, this.validSince, this.validity);
+		boolean batchEnded = this.token == this.round.lastToken()
+				|| this.round.start().until(now).compareTo(MAX_BATCH_DURATION) >= 0;
+		Duration consumed = quorum.settings().validityOf(lease).minus(remainingAt(now));
+		boolean sameLease = lease.equals(this.round.request().lease()) && !consumed.isNegative();
+		boolean enoughLeft = consumed.compareTo(Durations.divide(lease, CONSUMED_DIVISOR)) <= 0
+				&& lease.minus(consumed).compareTo(atLeast) >= 0;
+		return (!batchEnded && sameLease && enoughLeft)
+				? new Grant(this.round, now, this.token + 1, this.validSince, this.validity) : null;
 	}
 
 }

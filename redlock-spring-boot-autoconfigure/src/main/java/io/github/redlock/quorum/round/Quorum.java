@@ -162,8 +162,9 @@ public record Quorum(List<Master> masters, int majority, QuorumSettings settings
 		return times;
 	}
 
-	// the median if all clocks are known; as many of the latest ones as a minority has
-	// may be ahead, so they are skipped
+	// the median if all clocks are known; a minority of the clocks may be ahead, so that
+	// many
+	// of the latest ones are skipped
 	private long trustedTime(List<Long> times) {
 		return (times.size() >= this.majority) ? times.get(times.size() - 1 - (size() - this.majority)) : 0;
 	}

@@ -39,7 +39,7 @@ public record QuorumSettings(Duration nodeTimeout, Duration retryMinDelay, Durat
 	private static final int MAX_DOUBLINGS = 16;
 
 	/**
-	 * Return the least time that passes by one clock while another one measures a time.
+	 * Return a time less the worst-case drift between two clocks.
 	 * @return the time less 1 % and 2 ms; not positive if nothing is left
 	 */
 	public static Duration withoutDrift(Duration time) {

@@ -141,7 +141,9 @@ public final class Replies {
 			return Verdict.NO_QUORUM;
 		}
 		Busy holder = likelyHolder();
-		if (holder != null && isMajority(heldBy(holder) + this.quorum.size() - votes())) {
+		// the masters that have not voted may have granted the lock to that holder, too
+		int notVoted = this.quorum.size() - votes();
+		if (holder != null && isMajority(heldBy(holder) + notVoted)) {
 			return Verdict.BUSY;
 		}
 		return (count(Reserved.class::isInstance) > 0) ? Verdict.RESERVED : Verdict.SPLIT;

@@ -221,7 +221,8 @@ public final class Round {
 			boolean refused = reply != null && reply.isRefusal();
 			boolean mayHold = !(reply instanceof NotAsked || refused) || this.repaired.get(index);
 			// if a master does not answer, it removes this process from the queue itself
-			if (!mayHold && (!refused || stayQueued || master.isSuspended())) {
+			boolean leavesQueue = refused && !stayQueued && !master.isSuspended();
+			if (!mayHold && !leavesQueue) {
 				answer.accept(null);
 				return;
 			}
