@@ -68,6 +68,8 @@ public final class QuorumLocks implements AutoCloseable {
 
 	private final MasterWatch watch;
 
+	private final Inspection inspection;
+
 	private volatile boolean closed;
 
 	/**
@@ -91,6 +93,7 @@ public final class QuorumLocks implements AutoCloseable {
 		this.notifier = new LeaseNotifier(callbacks, listeners);
 		this.context = AcquisitionContext.of(quorum, random, this.notifier, observer);
 		this.watch = new MasterWatch(quorum);
+		this.inspection = new Inspection(quorum);
 		this.loop.execute(this.watch::begin);
 	}
 
@@ -166,7 +169,8 @@ public final class QuorumLocks implements AutoCloseable {
 	 * {@link QuorumUnavailableException} if too few masters answer.
 	 */
 	public CompletableFuture<@Nullable LockHolder> inspect(String key) {
-		return this.loop.submit(() -> new Inspection(this.quorum).holder(List.of(key)))
+		return Futures.done()
+			.thenComposeAsync((begun) -> this.inspection.holder(List.of(key)), this.loop::executeForCaller)
 			.thenApplyAsync((holder) -> (holder != null) ? describe(key, holder) : null, this.notifier.callbacks());
 	}
 
@@ -184,7 +188,7 @@ public final class QuorumLocks implements AutoCloseable {
 	 * each of them has answered or timed out
 	 */
 	public CompletableFuture<List<MasterStatus>> checkMasters() {
-		return Futures.continuedOn(this.loop.submit(new Inspection(this.quorum)::statuses), this.notifier.callbacks());
+		return Futures.continuedOn(this.loop.submit(this.inspection::statuses), this.notifier.callbacks());
 	}
 
 	/**

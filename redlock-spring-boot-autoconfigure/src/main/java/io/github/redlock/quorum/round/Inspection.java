@@ -17,9 +17,11 @@
 package io.github.redlock.quorum.round;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -33,14 +35,25 @@ import io.github.redlock.quorum.master.AcquireReply.Unknown;
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.master.MasterStatus;
 import io.github.redlock.quorum.master.MasterStatus.Condition;
+import io.github.redlock.quorum.time.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Asks all masters about a lock or about themselves, and waits for each of them.
- *
- * @param quorum the masters
  */
-public record Inspection(Quorum quorum) {
+public final class Inspection {
+
+	/** Their requests are urgent, so more of them would fill whole messages. */
+	private static final int MAX_CONCURRENT_LOCKS = 32;
+
+	private final Quorum quorum;
+
+	/** The latest inspections of locks. A new one waits for the oldest of them. */
+	private final Queue<CompletableFuture<Replies>> latest = new ArrayDeque<>();
+
+	public Inspection(Quorum quorum) {
+		this.quorum = quorum;
+	}
 
 	/**
 	 * Find out who holds keys. They are free if a majority reports so. If a majority
@@ -49,7 +62,11 @@ public record Inspection(Quorum quorum) {
 	 * if too few masters answer
 	 */
 	public CompletableFuture<@Nullable Busy> holder(List<String> keys) {
-		return askAll((master, callback) -> master.inspect(keys, callback)).thenApply((replies) -> {
+		CompletableFuture<?> turn = (this.latest.size() < MAX_CONCURRENT_LOCKS) ? Futures.done() : this.latest.remove();
+		CompletableFuture<Replies> all = turn.exceptionally((failure) -> null)
+			.thenCompose((ended) -> askAll((master, callback) -> master.inspect(keys, callback)));
+		this.latest.add(all);
+		return all.thenApply((replies) -> {
 			if (replies.granted() + replies.count(Busy.class::isInstance) >= this.quorum.majority()) {
 				return replies.isWon() ? null : replies.likelyHolder();
 			}
