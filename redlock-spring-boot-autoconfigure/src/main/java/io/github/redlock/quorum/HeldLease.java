@@ -262,8 +262,9 @@ final class HeldLease implements Lease {
 				return;
 			}
 		}
-		if (isValid()) {
-			this.quorum.loop().execute(this.keeper::warnIfLate);
+		Duration left = remaining();
+		if (!left.isZero()) {
+			this.quorum.loop().execute(() -> this.keeper.warnIfLate(left));
 			return;
 		}
 		lose();

@@ -162,14 +162,16 @@ final class LeaseKeeper {
 	}
 
 	/**
-	 * Log a warning if less than half of the lease is left, although it is renewed. In
-	 * the last lease before {@code maxHold}, that is expected.
+	 * Log a warning if less than half of the lease is left, although it is renewed.
+	 * @param left the remaining validity when the timer checked it
 	 */
-	void warnIfLate() {
-		Duration left = this.lease.remaining();
+	void warnIfLate(Duration left) {
 		LockOptions options = this.lease.options();
-		boolean late = !left.isZero() && left.multipliedBy(2).compareTo(options.lease()) < 0;
-		if (late && options.renew() && !this.stopped && leaseToRequest().compareTo(options.lease()) >= 0) {
+		if (!options.renew() || this.stopped || left.multipliedBy(2).compareTo(options.lease()) >= 0) {
+			return;
+		}
+		// shortly before maxHold, a renewal would add next to nothing
+		if (leaseToRequest().minus(left).compareTo(Durations.divide(options.lease(), 10)) > 0) {
 			this.quorum.renewalLogger()
 				.failed("renewal", "The lock on " + this.lease.keys() + " was not renewed in time: it expires in "
 						+ left.toMillis() + " ms");

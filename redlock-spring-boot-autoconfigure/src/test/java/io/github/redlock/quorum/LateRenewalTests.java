@@ -59,7 +59,7 @@ class LateRenewalTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "PT5S,", "PT1S,", "PT0.2S,", "PT5S, PT1H", "PT0.2S, PT1H" })
+	@CsvSource({ "PT5S,", "PT1S,", "PT0.2S,", "PT5S, PT1H", "PT0.2S, PT1H", "PT5S, PT16S" })
 	void warnsOnceBeforeTheLeaseIsLost(Duration length, @Nullable Duration maxHold) {
 		Lease lease = acquire(length, maxHold);
 		this.world.run(length.multipliedBy(2));
