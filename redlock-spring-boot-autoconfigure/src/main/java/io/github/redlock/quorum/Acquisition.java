@@ -25,7 +25,6 @@ import io.github.redlock.RedLockException;
 import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.LockRequest;
-import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.queue.CallerQueues;
 import io.github.redlock.quorum.queue.RetrySchedule;
 import io.github.redlock.quorum.round.Grant;
@@ -341,11 +340,7 @@ final class Acquisition implements CallerQueues.Caller {
 
 	private void leaveMasterQueues() {
 		LockRequest request = new LockRequest(this.keys, this.context.newOwner(), this.lease, this.ticket, 1);
-		for (Master master : this.quorum.masters()) {
-			if (!master.isSuspended()) {
-				master.release(request, 0, false, Master.IGNORED);
-			}
-		}
+		this.quorum.masters().forEach((master) -> master.leaveQueues(request));
 	}
 
 	/**

@@ -57,6 +57,8 @@ final class PausedWorld implements InvocationHandler, Clocks {
 
 	private final LockTable table = new LockTable(() -> this.nanos / 1_000, this::publish);
 
+	private final List<LockNode> fastMasters = new ArrayList<>();
+
 	private final List<Subscriber> subscribers = new ArrayList<>();
 
 	private final List<RedLockListener> listeners = new ArrayList<>();
@@ -85,6 +87,8 @@ final class PausedWorld implements InvocationHandler, Clocks {
 
 	private boolean losesRenewals;
 
+	private boolean fastMasterCrashed;
+
 	private int requests;
 
 	private long reads;
@@ -107,13 +111,35 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	 * @return its locks
 	 */
 	QuorumLocks process(long seed) {
-		LockNode master = (LockNode) Proxy.newProxyInstance(LockNode.class.getClassLoader(),
-				new Class<?>[] { LockNode.class }, this);
-		QuorumLocks process = new QuorumLocks(List.of(master), SETTINGS, this,
-				new EventLoop(Runnable::run, this::schedule), new Random(seed), Runnable::run, this.listeners,
-				QuorumObserver.NONE);
+		List<LockNode> masters = new ArrayList<>(this.fastMasters);
+		masters.add(node(this));
+		QuorumLocks process = new QuorumLocks(masters, SETTINGS, this, new EventLoop(Runnable::run, this::schedule),
+				new Random(seed), Runnable::run, this.listeners, QuorumObserver.NONE);
 		this.processes.add(process);
 		return process;
+	}
+
+	private static LockNode node(InvocationHandler handler) {
+		return (LockNode) Proxy.newProxyInstance(LockNode.class.getClassLoader(), new Class<?>[] { LockNode.class },
+				handler);
+	}
+
+	/**
+	 * Give the processes that start from now on two more masters, which are never slow.
+	 */
+	void addFastMasters() {
+		for (boolean mayCrash : List.of(true, false)) {
+			LockTable own = new LockTable(() -> this.nanos / 1_000, this::publish);
+			this.fastMasters.add(node((proxy, method, arguments) -> {
+				boolean fails = mayCrash && this.fastMasterCrashed && method.getReturnType() == CompletionStage.class;
+				return fails ? CompletableFuture.failedStage(new IllegalStateException("crashed"))
+						: execute(own, proxy, method, arguments);
+			}));
+		}
+	}
+
+	void crashFastMaster() {
+		this.fastMasterCrashed = true;
 	}
 
 	/**
@@ -239,7 +265,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 			long latency = this.shortestLatency.toNanos() + this.random.nextLong(this.jitter.toNanos() + 1);
 			this.busyUntil = Math.max(this.busyUntil, this.nanos + latency);
 		}
-		Object result = execute(proxy, method, arguments);
+		Object result = execute(this.table, proxy, method, arguments);
 		if (this.timePerRequest.isZero() || !(result instanceof CompletionStage<?> answer)) {
 			return result;
 		}
@@ -249,35 +275,35 @@ final class PausedWorld implements InvocationHandler, Clocks {
 		return due.thenCompose((now) -> answer);
 	}
 
-	private Object execute(Object proxy, Method method, @Nullable Object[] arguments) throws Throwable {
+	private Object execute(LockTable table, Object proxy, Method method, @Nullable Object[] arguments)
+			throws Throwable {
 		return switch (method.getName()) {
 			case "name" -> "master";
 			case "ping" -> CompletableFuture.completedStage(null);
 			case "acquire" -> {
 				this.requests++;
-				yield acquire((LockRequest) arguments[0], (Long) arguments[1]);
+				yield acquire(table, (LockRequest) arguments[0], (Long) arguments[1]);
 			}
-			case "inspect" -> acquire(new LockRequest(List.of("nothing"), "", Duration.ZERO), 0);
+			case "inspect" -> acquire(table, new LockRequest(List.of("nothing"), "", Duration.ZERO), 0);
 			case "confirm" ->
-				CompletableFuture.completedStage(this.table.confirm((LockRequest) arguments[0], (Long) arguments[1]));
+				CompletableFuture.completedStage(table.confirm((LockRequest) arguments[0], (Long) arguments[1]));
 			case "extend" -> this.losesRenewals ? CompletableFuture.failedStage(new IllegalStateException("lost"))
-					: extend((LockRequest) arguments[0]);
+					: extend(table, (LockRequest) arguments[0]);
 			case "release" -> CompletableFuture.completedStage(
-					this.table.release((LockRequest) arguments[0], (Integer) arguments[1], (Boolean) arguments[2]));
-			case "breakLock" -> CompletableFuture.completedStage(this.table.breakLock((String) arguments[0]));
+					table.release((LockRequest) arguments[0], (Integer) arguments[1], (Boolean) arguments[2]));
+			case "breakLock" -> CompletableFuture.completedStage(table.breakLock((String) arguments[0]));
 			case "subscribe" ->
 				subscribe(new Subscriber((String) arguments[1], (IntConsumer) arguments[3]), (Runnable) arguments[2]);
 			default -> InvocationHandler.invokeDefault(proxy, method, arguments);
 		};
 	}
 
-	private Object acquire(LockRequest request, long proposal) {
-		return CompletableFuture
-			.completedStage(new TimedReply(this.table.acquire(request, proposal), this.nanos / 1_000));
+	private Object acquire(LockTable table, LockRequest request, long proposal) {
+		return CompletableFuture.completedStage(new TimedReply(table.acquire(request, proposal), this.nanos / 1_000));
 	}
 
-	private Object extend(LockRequest request) {
-		boolean extended = this.table.extend(request);
+	private Object extend(LockTable table, LockRequest request) {
+		boolean extended = table.extend(request);
 		CompletableFuture<Boolean> answer = new CompletableFuture<>();
 		if (this.renewalDelay.isZero()) {
 			answer.complete(extended);

@@ -79,7 +79,7 @@ final class CongestionControl {
 		if (!distant || unanswered >= HIGH_LATENCY_WINDOW) {
 			return false;
 		}
-		boolean keepsUp = !this.overloaded.getAsBoolean() && !waiting.hasReleaseBacklog();
+		boolean keepsUp = !this.overloaded.getAsBoolean() && !waiting.hasBacklog();
 		return keepsUp || ordinary < WINDOW || waiting.hasFullUrgentMessage();
 	}
 

@@ -193,6 +193,17 @@ public final class Master implements MasterChannel.Listener {
 	}
 
 	/**
+	 * Remove this process from the queues of a lock. This has no priority, and may be
+	 * dropped: the master also removes a process that misses its reservation.
+	 */
+	public void leaveQueues(LockRequest request) {
+		if (!this.suspended) {
+			this.channel.sendLast(request, () -> this.node.release(request, 0, false), (held, failure) -> {
+			});
+		}
+	}
+
+	/**
 	 * Add a lock to the {@link PendingReleases}, which {@link #maintain()} retries.
 	 * @param request the request, with the longest lease that a renewal may have had
 	 */

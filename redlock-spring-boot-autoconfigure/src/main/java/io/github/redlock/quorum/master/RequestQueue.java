@@ -42,7 +42,7 @@ final class RequestQueue<R> {
 	/** Limits how long a single message keeps the master busy. */
 	static final int MAX_KEYS_PER_MESSAGE = 64;
 
-	/** The threshold of a backlog, in keys that wait for their release. */
+	/** The threshold of a backlog, in keys of one priority. */
 	private static final int BACKLOG_KEYS = 512;
 
 	private final Queue<R> urgent = new ArrayDeque<>();
@@ -123,11 +123,11 @@ final class RequestQueue<R> {
 		return hasKeys(this.urgent, MAX_KEYS_PER_MESSAGE);
 	}
 
-	boolean hasReleaseBacklog() {
-		return hasKeys(this.releases, BACKLOG_KEYS);
+	boolean hasBacklog() {
+		return hasKeys(this.releases, BACKLOG_KEYS) || hasKeys(this.acquisitionsByOwner.values(), BACKLOG_KEYS);
 	}
 
-	private boolean hasKeys(Queue<R> queue, int atLeast) {
+	private boolean hasKeys(Collection<R> queue, int atLeast) {
 		int missing = atLeast;
 		for (Iterator<R> waiting = queue.iterator(); missing > 0 && waiting.hasNext();) {
 			missing -= this.keys.applyAsInt(waiting.next());

@@ -1,0 +1,86 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.quorum;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+import io.github.redlock.Lease;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests for storms of calls that acquire no lock.
+ */
+class StormTests {
+
+	private static final LockOptions ONCE = new LockOptions(PausedWorld.LEASE, Duration.ZERO);
+
+	private static final Duration TIME_PER_REQUEST = Duration.ofNanos(200_000);
+
+	private final PausedWorld world = new PausedWorld();
+
+	private int inspections;
+
+	private int failedInspections;
+
+	@Test
+	void unsuccessfulAttemptsDoNotKeepTheSlowestMasterFromVoting() {
+		this.world.addFastMasters();
+		QuorumLocks holder = this.world.process();
+		QuorumLocks locks = this.world.process();
+		List<List<String>> keys = IntStream.range(0, 20).mapToObj((i) -> List.of("held:" + i)).toList();
+		keys.forEach((key) -> holder.acquireAsync(key, ONCE).join());
+		this.world.slowDownMaster(TIME_PER_REQUEST);
+		for (int millis = 0; millis < 1500; millis++) {
+			keys.forEach((key) -> locks.acquireAsync(key, ONCE));
+			this.world.run(Duration.ofMillis(1));
+		}
+		this.world.crashFastMaster();
+		CompletableFuture<Lease> free = locks.acquireAsync(List.of("free"), ONCE.withWaitFor(Duration.ofSeconds(1)));
+		this.world.run(Duration.ofSeconds(1));
+		assertThat(free).isCompleted();
+	}
+
+	@Test
+	void inspectionsDelayNeitherRenewalsNorAcquisitionsNorReleases() {
+		QuorumLocks locks = this.world.process();
+		Lease renewed = locks.acquireAsync(List.of("renewed"), ONCE.withLease(Duration.ofSeconds(1))).join();
+		this.world.slowDownMaster(TIME_PER_REQUEST);
+		IntStream.range(0, 10_000).forEach((i) -> inspectRepeatedly(locks));
+		this.world.run(Duration.ofSeconds(3));
+		CompletableFuture<Void> released = locks.acquireAsync(List.of("free"), ONCE).thenCompose(Lease::closeAsync);
+		this.world.run(Duration.ofMillis(50));
+		assertThat(released).isCompleted();
+		assertThat(this.world.holder("free")).isNull();
+		assertThat(renewed.isValid()).isTrue();
+		assertThat(this.inspections).isGreaterThan(12_000);
+		assertThat(this.failedInspections).isZero();
+	}
+
+	private void inspectRepeatedly(QuorumLocks locks) {
+		locks.inspect("any").whenComplete((holder, failure) -> {
+			this.inspections++;
+			this.failedInspections += (failure != null) ? 1 : 0;
+			inspectRepeatedly(locks);
+		});
+	}
+
+}
