@@ -184,7 +184,8 @@ final class Acquisition implements CallerQueues.Caller {
 
 	private void requestRound() {
 		RoundLimiter limiter = this.quorum.limiter();
-		limiter.begin(this.start, this::beginRound, Durations.max(timeLeft(), this.quorum.callTimeout()),
+		limiter.begin(this.retries.waitingSince(this.start), this::beginRound,
+				Durations.max(timeLeft(), this.quorum.callTimeout()),
 				() -> fail(LockFailures.notAsked(this.keys, elapsed(), limiter.waiting())));
 	}
 

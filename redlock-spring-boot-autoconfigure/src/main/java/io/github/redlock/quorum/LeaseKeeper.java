@@ -17,6 +17,8 @@
 package io.github.redlock.quorum;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.quorum.master.AcquireReply.Granted;
@@ -60,6 +62,9 @@ final class LeaseKeeper {
 	private final Acquisition caller;
 
 	private Timer.Cancellable nextRenewal = Timer.Cancellable.NONE;
+
+	/** The requests of the last confirmed renewal, until all masters have answered. */
+	private List<Timer.Cancellable> lastConfirmed = List.of();
 
 	/** Whether the masters were ever asked to extend the lock, successfully or not. */
 	private boolean renewedBefore;
@@ -128,7 +133,7 @@ final class LeaseKeeper {
 		if (this.stopped || this.lease.validityAfterRenewal(request.lease(), asked).compareTo(Duration.ZERO) <= 0) {
 			return CompletableFuture.completedFuture(false);
 		}
-		QuorumCall call = new QuorumCall(this.quorum, (master, answer) -> master.extend(request, answer));
+		QuorumCall call = extend(request);
 		this.renewedBefore = true;
 		// late confirmations count, too: the validity starts with the request
 		call.agreed().thenRun(() -> this.lease.extendValidity(asked, request.lease()));
@@ -144,6 +149,18 @@ final class LeaseKeeper {
 			}
 			return call.isAgreed();
 		});
+	}
+
+	// frequent renewals would pile up for the slowest master, which needs only the latest
+	private QuorumCall extend(LockRequest request) {
+		List<Timer.Cancellable> requests = new ArrayList<>();
+		QuorumCall call = new QuorumCall(this.quorum, (master, answer) -> requests.add(master.extend(request, answer)));
+		call.allAnswered().thenRun(requests::clear);
+		call.agreed().thenRun(() -> {
+			this.lastConfirmed.forEach(Timer.Cancellable::cancel);
+			this.lastConfirmed = requests;
+		});
+		return call;
 	}
 
 	/**

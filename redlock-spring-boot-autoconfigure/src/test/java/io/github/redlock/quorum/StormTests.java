@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for storms of calls that acquire no lock.
+ * Tests for storms of requests that acquire no lock.
  */
 class StormTests {
 
@@ -73,6 +73,39 @@ class StormTests {
 		assertThat(renewed.isValid()).isTrue();
 		assertThat(this.inspections).isGreaterThan(12_000);
 		assertThat(this.failedInspections).isZero();
+	}
+
+	@Test
+	void manualRenewalsDoNotKeepTheSlowestMasterFromVoting() {
+		this.world.addFastMasters();
+		QuorumLocks locks = this.world.process();
+		List<Lease> leases = IntStream.range(0, 20)
+			.mapToObj((i) -> locks.acquireAsync(List.of("held:" + i), ONCE).join())
+			.toList();
+		this.world.slowDownMaster(TIME_PER_REQUEST);
+		for (int millis = 0; millis < 1500; millis++) {
+			leases.forEach(Lease::renew);
+			this.world.run(Duration.ofMillis(1));
+		}
+		this.world.crashFastMaster();
+		CompletableFuture<Lease> free = locks.acquireAsync(List.of("free"), ONCE);
+		this.world.run(Duration.ofMillis(100));
+		assertThat(free).isCompleted();
+	}
+
+	@Test
+	void oldWaitersDoNotStarveNewCallers() {
+		QuorumLocks holder = this.world.process();
+		QuorumLocks locks = this.world.process();
+		LockOptions patient = ONCE.withWaitFor(Duration.ofMinutes(1));
+		List<List<String>> keys = IntStream.range(0, 8000).mapToObj((i) -> List.of("held:" + i)).toList();
+		keys.forEach((key) -> holder.acquireAsync(key, ONCE.withAtLeast(Duration.ofMinutes(1)).withRenew(false)));
+		this.world.slowDownMaster(TIME_PER_REQUEST);
+		keys.forEach((key) -> locks.acquireAsync(key, patient));
+		this.world.run(Duration.ofSeconds(5));
+		CompletableFuture<Lease> free = locks.acquireAsync(List.of("free"), patient);
+		this.world.run(Duration.ofSeconds(2));
+		assertThat(free).isCompleted();
 	}
 
 	private void inspectRepeatedly(QuorumLocks locks) {

@@ -170,8 +170,12 @@ public final class Master implements MasterChannel.Listener {
 		sendUnlessSuspended(request, () -> this.node.confirm(request, token), callback);
 	}
 
-	public void extend(LockRequest request, Consumer<@Nullable Boolean> callback) {
-		sendUnlessSuspended(request, () -> this.node.extend(withClockMargin(request)), callback);
+	/**
+	 * Extend a lock.
+	 * @return a handle to withdraw the request, unless it has been sent
+	 */
+	public Timer.Cancellable extend(LockRequest request, Consumer<@Nullable Boolean> callback) {
+		return sendUnlessSuspended(request, () -> this.node.extend(withClockMargin(request)), callback);
 	}
 
 	/**
@@ -228,11 +232,10 @@ public final class Master implements MasterChannel.Listener {
 		this.channel.sendUrgent(NO_LOCK, operation, (answer, failure) -> callback.accept(answer));
 	}
 
-	private void sendUnlessSuspended(LockRequest request, Supplier<CompletionStage<Boolean>> operation,
+	private Timer.Cancellable sendUnlessSuspended(LockRequest request, Supplier<CompletionStage<Boolean>> operation,
 			Consumer<@Nullable Boolean> callback) {
-		if (!refusedSinceSuspended((notAsked) -> callback.accept(null))) {
-			this.channel.sendUrgent(request, operation, (answer, failure) -> callback.accept(answer));
-		}
+		return refusedSinceSuspended((notAsked) -> callback.accept(null)) ? Timer.Cancellable.NONE
+				: this.channel.sendUrgent(request, operation, (answer, failure) -> callback.accept(answer));
 	}
 
 	// longer than the lease, to cover steps of the master's clock too small to detect

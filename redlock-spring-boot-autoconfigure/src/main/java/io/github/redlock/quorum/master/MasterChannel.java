@@ -29,6 +29,7 @@ import java.util.function.Supplier;
 
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
+import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,8 @@ final class MasterChannel {
 
 	/** Divides the node timeout into the intervals at which timeouts are checked. */
 	private static final int CHECKS_PER_TIMEOUT = 5;
+
+	private static final String WITHDRAWN = "not needed any more";
 
 	private final LockNode node;
 
@@ -96,11 +99,18 @@ final class MasterChannel {
 	 * @param operation calls the node
 	 * @param callback receives the answer, a {@link TimeoutException}, a
 	 * {@link NotSentException} if the request is never sent, or another failure
+	 * @return a handle to withdraw the request, unless it has been sent
 	 */
-	<T> void sendUrgent(LockRequest request, Supplier<CompletionStage<T>> operation,
+	<T> Timer.Cancellable sendUrgent(LockRequest request, Supplier<CompletionStage<T>> operation,
 			BiConsumer<@Nullable T, @Nullable Throwable> callback) {
-		this.waiting.addUrgent(new Request<>(request, operation, callback, request.lease().toNanos()));
+		Request<T> urgent = new Request<>(request, operation, callback, request.lease().toNanos());
+		this.waiting.addUrgent(urgent);
 		scheduleFlush();
+		return () -> {
+			if (this.waiting.removeUrgent(urgent)) {
+				urgent.fail(new NotSentException(WITHDRAWN));
+			}
+		};
 	}
 
 	/**
@@ -130,7 +140,7 @@ final class MasterChannel {
 	boolean withdraw(String owner) {
 		Request<?> request = this.waiting.removeAcquisition(owner);
 		if (request != null) {
-			request.fail(new NotSentException("not needed any more"));
+			request.fail(new NotSentException(WITHDRAWN));
 		}
 		return request != null;
 	}

@@ -21,9 +21,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
@@ -45,7 +47,7 @@ final class RequestQueue<R> {
 	/** The threshold of a backlog, in keys of one priority. */
 	private static final int BACKLOG_KEYS = 512;
 
-	private final Queue<R> urgent = new ArrayDeque<>();
+	private final Set<R> urgent = new LinkedHashSet<>();
 
 	private final Queue<R> releases = new ArrayDeque<>();
 
@@ -65,6 +67,10 @@ final class RequestQueue<R> {
 
 	void addUrgent(R request) {
 		this.urgent.add(request);
+	}
+
+	boolean removeUrgent(R request) {
+		return this.urgent.remove(request);
 	}
 
 	void addRelease(R request) {

@@ -66,6 +66,9 @@ public final class RetrySchedule {
 	/** When the pause ends, by the monotonic clock. */
 	private long pauseEnd;
 
+	/** Whether the pause ends although the lock is not expected to be free. */
+	private boolean polling;
+
 	/**
 	 * Create the schedule of an acquisition.
 	 * @param round requests a round, which ends with {@link #awaitTurn}, {@link #backOff}
@@ -86,14 +89,28 @@ public final class RetrySchedule {
 			return;
 		}
 		this.pause.cancel();
+		this.polling = delay.compareTo(MAX_PAUSE) > 0;
 		if (delay.isNegative() || delay.isZero()) {
-			this.state = State.IN_ROUND;
-			this.round.run();
+			requestRound();
 			return;
 		}
 		Duration length = Durations.min(delay, MAX_PAUSE);
-		this.pause = this.quorum.loop().scheduleForCaller(() -> scheduleRound(Duration.ZERO), length);
+		this.pause = this.quorum.loop().scheduleForCaller(this::requestRound, length);
 		this.pauseEnd = this.quorum.clocks().nanoTime() + length.toNanos();
+	}
+
+	private void requestRound() {
+		this.state = State.IN_ROUND;
+		this.round.run();
+	}
+
+	/**
+	 * Return the time by which the requested round is ordered under load. A mere poll
+	 * goes to the back, or thousands of old waiters would starve all newer callers.
+	 * @param arrival when the caller arrived, by the monotonic clock
+	 */
+	public long waitingSince(long arrival) {
+		return this.polling ? this.pauseEnd : arrival;
 	}
 
 	/**

@@ -31,8 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the concurrent rounds of this process, so that the masters answer each of them
- * soon, however many callers there are. Further rounds wait, ordered by the arrival of
- * their callers.
+ * soon, however many callers there are. Further rounds wait, and the oldest begins first.
  * <p>
  * The limit follows the speed of the masters, by additive increase and multiplicative
  * decrease. While rounds wait, it grows with each one that the masters decide within two
@@ -71,7 +70,7 @@ public final class RoundLimiter {
 
 	/**
 	 * Begin a round, now or later.
-	 * @param since when the caller arrived, by the monotonic clock
+	 * @param since the time that orders waiting rounds, by the monotonic clock
 	 * @param round begins the round, and returns a future of its verdict; called even
 	 * after the timeout
 	 * @param timeout how long the round may wait
