@@ -169,8 +169,7 @@ public final class QuorumLocks implements AutoCloseable {
 	 * {@link QuorumUnavailableException} if too few masters answer.
 	 */
 	public CompletableFuture<@Nullable LockHolder> inspect(String key) {
-		return Futures.done()
-			.thenComposeAsync((begun) -> this.inspection.holder(List.of(key)), this.loop::executeForCaller)
+		return this.loop.submitForCaller(() -> this.inspection.holder(List.of(key)))
 			.thenApplyAsync((holder) -> (holder != null) ? describe(key, holder) : null, this.notifier.callbacks());
 	}
 

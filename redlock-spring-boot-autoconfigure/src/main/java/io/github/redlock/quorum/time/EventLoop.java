@@ -81,7 +81,15 @@ public final class EventLoop implements Executor, Timer {
 	 * @return a future of its result, which completes on this loop
 	 */
 	public <T extends @Nullable Object> CompletableFuture<T> submit(Supplier<CompletionStage<T>> operation) {
-		return Futures.done().thenComposeAsync((begun) -> operation.get(), this);
+		return submit(operation, this);
+	}
+
+	/**
+	 * Begin an operation that is throttled like the tasks of {@link #executeForCaller}.
+	 * @return a future of its result, which completes on this loop
+	 */
+	public <T extends @Nullable Object> CompletableFuture<T> submitForCaller(Supplier<CompletionStage<T>> operation) {
+		return submit(operation, this::executeForCaller);
 	}
 
 	/**
@@ -90,7 +98,12 @@ public final class EventLoop implements Executor, Timer {
 	 * @return a future of its result, which completes on this loop
 	 */
 	public <T extends @Nullable Object> CompletableFuture<T> submitRelease(Supplier<CompletionStage<T>> operation) {
-		return Futures.done().thenComposeAsync((begun) -> operation.get(), this.throttle::executeRelease);
+		return submit(operation, this.throttle::executeRelease);
+	}
+
+	private static <T extends @Nullable Object> CompletableFuture<T> submit(Supplier<CompletionStage<T>> operation,
+			Executor queue) {
+		return Futures.done().thenComposeAsync((begun) -> operation.get(), queue);
 	}
 
 	/**
