@@ -128,9 +128,22 @@ public final class MasterProbe {
 	 * @return the number of calls
 	 */
 	public long calls(String name) {
+		return statistic(name, "calls");
+	}
+
+	/**
+	 * Return how often this master has rejected a command since its start.
+	 * @param name the command
+	 * @return the number of rejected calls
+	 */
+	long rejectedCalls(String name) {
+		return statistic(name, "rejected_calls");
+	}
+
+	private long statistic(String name, String field) {
 		return command("INFO", "commandstats").lines()
 			.filter((line) -> line.startsWith("cmdstat_" + name + ":"))
-			.mapToLong((line) -> Long.parseLong(line.replaceAll("[^=]*=(\\d+),.*", "$1")))
+			.mapToLong((line) -> Long.parseLong(line.replaceAll(".*[:,]" + field + "=(\\d+),.*", "$1")))
 			.sum();
 	}
 

@@ -18,8 +18,6 @@ package io.github.redlock.autoconfigure;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 import com.sun.net.httpserver.HttpServer;
 import io.github.redlock.Lease;
@@ -114,17 +112,11 @@ class MisconfiguredMastersTests {
 			master.command("HSET", "lock:busy", "another", "1");
 			master.command("ACL", "SETUSER", "default", "-subscribe");
 			application.getBean(RedLockClient.class).lock("busy").waitFor(Duration.ofMinutes(1)).acquireAsync();
-			await().until(() -> rejectedSubscriptions(master) >= 4);
+			await().until(() -> master.rejectedCalls("subscribe") >= 4);
 			master.command("ACL", "SETUSER", "default", "+subscribe");
 			await().until(() -> hasSubscriber(masters.get(0)));
 			assertThat(output).containsOnlyOnce("does not notify this instance of free locks (");
 		}
-	}
-
-	private static long rejectedSubscriptions(MasterProbe master) {
-		Matcher count = Pattern.compile("cmdstat_subscribe:.*rejected_calls=(\\d+)")
-			.matcher(String.valueOf(master.command("INFO", "commandstats")));
-		return count.find() ? Long.parseLong(count.group(1)) : 0;
 	}
 
 	private static boolean hasSubscriber(RedisMaster master) {
