@@ -141,6 +141,7 @@ public final class RetrySchedule {
 			this.subscription = this.announcements.subscribe(this.topic, this::announced);
 		}
 		this.state = State.AWAITING_TURN;
+		// before the grants are counted, which are not announcements
 		boolean announcedDuringRound = this.announcements.readyMasters(this.topic) > 0;
 		Duration pause = announcedDuringRound ? Durations.min(longest, longestAfterAnnouncement(0)) : longest;
 		this.announcements.assumeReady(this.topic, granted);

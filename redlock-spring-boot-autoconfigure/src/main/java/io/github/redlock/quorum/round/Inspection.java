@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Inspection {
 
-	/** Their requests are urgent, so more of them would fill whole messages. */
-	private static final int MAX_CONCURRENT_LOCKS = 32;
+	/** Inspections of locks are urgent requests, so more would fill whole messages. */
+	private static final int MAX_CONCURRENT = 32;
 
 	private final Quorum quorum;
 
@@ -62,7 +62,7 @@ public final class Inspection {
 	 * if too few masters answer
 	 */
 	public CompletableFuture<@Nullable Busy> holder(List<String> keys) {
-		CompletableFuture<?> turn = (this.latest.size() < MAX_CONCURRENT_LOCKS) ? Futures.done() : this.latest.remove();
+		CompletableFuture<?> turn = (this.latest.size() < MAX_CONCURRENT) ? Futures.done() : this.latest.remove();
 		CompletableFuture<Replies> all = turn.exceptionally((failure) -> null)
 			.thenCompose((ended) -> askAll((master, callback) -> master.inspect(keys, callback)));
 		this.latest.add(all);

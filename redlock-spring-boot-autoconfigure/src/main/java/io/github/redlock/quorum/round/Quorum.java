@@ -162,9 +162,7 @@ public record Quorum(List<Master> masters, int majority, QuorumSettings settings
 		return times;
 	}
 
-	// the median if all clocks are known; a minority of the clocks may be ahead, so that
-	// many
-	// of the latest ones are skipped
+	// the median if all clocks are known; the latest minority is skipped: it may be ahead
 	private long trustedTime(List<Long> times) {
 		return (times.size() >= this.majority) ? times.get(times.size() - 1 - (size() - this.majority)) : 0;
 	}

@@ -74,8 +74,7 @@ public final class SteadyClocks implements Clocks {
 	@Override
 	public synchronized Moment now() {
 		Moment now = this.clocks.now();
-		// rounding the difference instead would lose up to a microsecond with each
-		// reading
+		// rounding the difference would lose up to a microsecond with each reading
 		long elapsed = Math.floorDiv(now.nanos(), 1000) - Math.floorDiv(this.lastNanos, 1000);
 		this.lastNanos = now.nanos();
 		this.microsAtLastNanos = Math.max(this.micros, this.microsAtLastNanos + elapsed);
