@@ -66,9 +66,6 @@ final class LeaseKeeper {
 	/** The requests of the last confirmed renewal, until all masters have answered. */
 	private List<Timer.Cancellable> lastConfirmed = List.of();
 
-	/** Whether the masters were ever asked to extend the lock, successfully or not. */
-	private boolean renewedBefore;
-
 	/** The number of renewals in a row that have failed. */
 	private int failures;
 
@@ -90,15 +87,7 @@ final class LeaseKeeper {
 		// otherwise, a lease on a bare majority would depend on each of its masters
 		this.round.allReplies().thenRun(() -> this.round.refusals().forEach(this::repair));
 		if (this.lease.options().renew()) {
-			beginRenewals();
-		}
-	}
-
-	private void beginRenewals() {
-		if (this.nextRenewal == Timer.Cancellable.NONE) {
-			Duration age = this.lease.grant().validSince().until(this.quorum.clocks().now());
-			// the masters may have missed a manual renewal for a longer atLeast
-			scheduleRenewal(this.renewedBefore ? Duration.ZERO : interval().minus(age));
+			scheduleRenewal(interval().minus(this.lease.grant().validSince().until(this.quorum.clocks().now())));
 		}
 	}
 
@@ -134,7 +123,6 @@ final class LeaseKeeper {
 			return CompletableFuture.completedFuture(false);
 		}
 		QuorumCall call = extend(request);
-		this.renewedBefore = true;
 		// late confirmations count, too: the validity starts with the request
 		call.agreed().thenRun(() -> this.lease.extendValidity(asked, request.lease()));
 		call.agreed().thenAcceptBoth(call.allAnswered(), (agreed, all) -> call.refusals().forEach(this::repair));
@@ -270,7 +258,9 @@ final class LeaseKeeper {
 			this.round.release();
 		}, minimum);
 		this.retained = true;
-		beginRenewals();
+		if (!this.lease.options().renew()) {
+			scheduleRenewal(Duration.ZERO);
+		}
 	}
 
 	private void log(boolean confirmed) {
