@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
 public interface RedLockClient {
 
 	/**
-	 * Specify a lock on one or several keys. Several keys are acquired all or none.
+	 * Specify a lock on one or several keys. Several keys are acquired all or none. While
+	 * such a call waits, later calls for any of its keys wait behind it.
 	 * @param keys the keys, without the prefix of the property {@code redlock.key-prefix}
 	 * @return the specification of the lock, for further options
 	 * @throws IllegalArgumentException if there are no keys or more than 1000, or if a

@@ -18,14 +18,12 @@ package io.github.redlock.memory;
 
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntConsumer;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 
 import io.github.redlock.quorum.master.AcquireReply.NewMaster;
@@ -34,7 +32,6 @@ import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.LockScan;
 import io.github.redlock.quorum.master.TimedReply;
 import io.github.redlock.quorum.time.Clocks;
-import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,8 +46,8 @@ final class InMemoryNode implements LockNode {
 
 	private static final LockTable table = new LockTable(InMemoryNode::steadyMicros, InMemoryNode::publish);
 
-	/** The subscriptions by key and process. Guarded by table. */
-	private static final Map<List<String>, Set<Subscription>> subscriptions = new HashMap<>();
+	/** The subscription of each process. Guarded by table. */
+	private static final Map<String, Subscription> subscriptions = new HashMap<>();
 
 	private final String keyPrefix;
 
@@ -115,8 +112,10 @@ final class InMemoryNode implements LockNode {
 
 	// called under the lock
 	private static void publish(String key, String process, int ahead) {
-		subscriptions.getOrDefault(List.of(key, process), Set.of())
-			.forEach((subscription) -> subscription.free.accept(ahead));
+		Subscription subscription = subscriptions.get(process);
+		if (subscription != null && key.startsWith(subscription.node.keyPrefix)) {
+			subscription.announced.accept(key.substring(subscription.node.keyPrefix.length()), ahead);
+		}
 	}
 
 	@Override
@@ -135,22 +134,11 @@ final class InMemoryNode implements LockNode {
 	}
 
 	@Override
-	public Timer.Cancellable subscribe(List<String> keys, String process, Runnable subscribed, IntConsumer free) {
-		Subscription subscription = new Subscription(this, free);
-		List<List<String>> channels = prefixed(keys).stream().map((key) -> List.of(key, process)).toList();
+	public void subscribe(String process, Runnable subscribed, ObjIntConsumer<String> announced) {
 		synchronized (table) {
-			channels.forEach((channel) -> subscriptions.computeIfAbsent(channel, (absent) -> new LinkedHashSet<>())
-				.add(subscription));
+			subscriptions.put(process, new Subscription(this, announced));
 		}
 		subscribed.run();
-		return () -> {
-			synchronized (table) {
-				channels.forEach((channel) -> subscriptions.computeIfPresent(channel, (same, all) -> {
-					all.remove(subscription);
-					return all.isEmpty() ? null : all;
-				}));
-			}
-		};
 	}
 
 	@Override
@@ -160,21 +148,16 @@ final class InMemoryNode implements LockNode {
 
 	void close() {
 		synchronized (table) {
-			subscriptions.values().forEach((all) -> all.removeIf((subscription) -> subscription.node == this));
-			subscriptions.values().removeIf(Set::isEmpty);
+			subscriptions.values().removeIf((subscription) -> subscription.node == this);
 		}
 	}
 
 	private LockRequest prefixed(LockRequest request) {
-		return new LockRequest(prefixed(request.keys()), request.owner(), request.lease(), request.ticket(),
-				request.tokens());
+		List<String> keys = request.keys().stream().map(this.keyPrefix::concat).toList();
+		return new LockRequest(keys, request.owner(), request.lease(), request.ticket(), request.tokens());
 	}
 
-	private List<String> prefixed(List<String> keys) {
-		return keys.stream().map(this.keyPrefix::concat).toList();
-	}
-
-	private record Subscription(InMemoryNode node, IntConsumer free) {
+	private record Subscription(InMemoryNode node, ObjIntConsumer<String> announced) {
 
 	}
 

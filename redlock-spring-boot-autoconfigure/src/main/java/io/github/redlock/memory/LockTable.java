@@ -45,11 +45,6 @@ public final class LockTable {
 
 	private static final int SMALLEST_SWEEP = 1024;
 
-	/**
-	 * How many processes are notified of a release, since those ahead may have crashed.
-	 */
-	private static final int NOTIFIED = 2;
-
 	private final LongSupplier clock;
 
 	private final Publisher publisher;
@@ -92,7 +87,7 @@ public final class LockTable {
 			longestQueue = Math.max(longestQueue, waiting(key).size());
 			Held held = held(key);
 			if (held != null && !held.owner.equals(request.owner())) {
-				holder = (holder != null) ? holder : held.owner;
+				holder = held.owner;
 				end = Math.max(end, held.end);
 			}
 		}
@@ -102,7 +97,7 @@ public final class LockTable {
 		if (holder != null) {
 			return new Busy(micros(end - now), stored, holder, turn.queue(), null);
 		}
-		if (!turn.remaining().isZero()) {
+		if (!Duration.ZERO.equals(turn.remaining())) {
 			return turn;
 		}
 		if (request.lease().isZero()) {
@@ -143,14 +138,14 @@ public final class LockTable {
 			if (held) {
 				released = true;
 				this.locks.remove(key);
-				this.publisher.publish(key, LockNode.ALL_RELEASES, 0);
 			}
-			if (stayQueued) {
-				waitAgain(key, request, held);
+			if (stayQueued && held && request.ticket() != 0) {
+				queue(key).enter(request.process(), request.ticket(), this.clock.getAsLong());
 			}
-			else {
+			else if (!stayQueued) {
 				leaveQueue(key, request);
 			}
+			announce(key, held, stayQueued ? request.process() : null);
 		}
 		if (unanswered > (released ? 1 : 0)) {
 			this.tombstones.put(request.owner(), endOf(request));
@@ -161,8 +156,7 @@ public final class LockTable {
 	public boolean breakLock(String key) {
 		boolean held = (this.locks.remove(key) != null);
 		if (held) {
-			this.publisher.publish(key, LockNode.ALL_RELEASES, 0);
-			notifyFirst(key);
+			announce(key, true, null);
 		}
 		return held;
 	}
@@ -255,34 +249,35 @@ public final class LockTable {
 	}
 
 	/**
-	 * Put the process of a request into the queues of its keys. It waits for one held key
-	 * at a time, so that it does not keep others from those that become free before.
+	 * Put the process of a request into the queues of all its keys.
 	 * @param anyHeld whether another owner holds any of the keys
 	 * @return for how long a free key is reserved for another process, and the largest
-	 * numbers in any of the queues that the process has entered
+	 * numbers in any of the queues
 	 */
 	private Reserved enterQueues(LockRequest request, boolean anyHeld, long token) {
 		long now = this.clock.getAsLong();
 		long reserved = 0;
 		int ahead = 0;
 		long last = 0;
-		boolean waits = false;
-		for (String key : request.keys()) {
-			waits = waits || (isHeld(key) && queue(key).contains(request.process()));
-		}
 		for (String key : request.keys()) {
 			ProcessQueue queue = queue(key);
-			boolean free = !isHeld(key);
-			if (queue.contains(request.process()) || !anyHeld || (!free && !waits)) {
-				waits |= !free;
-				queue.enter(request.process(), request.ticket(), free && anyHeld, now);
-				reserved = Math.max(reserved, free ? queue.reserve(request.process(), now) : 0);
-				QueueState state = queue.state(request.process());
-				ahead = Math.max(ahead, state.ahead());
-				last = Math.max(last, state.lastTicket());
+			queue.enter(request.process(), request.ticket(), now);
+			if (!anyHeld) {
+				reserved = Math.max(reserved,
+						queue.reserve(request.process(), now, (first) -> this.publisher.publish(key, first, 0)));
 			}
+			QueueState state = queue.state(request.process());
+			ahead = Math.max(ahead, state.ahead());
+			last = Math.max(last, state.lastTicket());
 		}
-		return new Reserved(micros(reserved), token, new QueueState(ahead, last));
+		if (anyHeld || reserved > 0) {
+			request.keys()
+				.stream()
+				.filter((key) -> !isHeld(key))
+				.forEach((key) -> queue(key).reserveIfFirst(request.process(), now));
+		}
+		return new Reserved((reserved != ProcessQueue.INDEFINITELY) ? micros(reserved) : null, token,
+				new QueueState(ahead, last));
 	}
 
 	private void leaveQueues(LockRequest request) {
@@ -295,39 +290,33 @@ public final class LockTable {
 
 	/**
 	 * Remove a process that no longer waits for a key, unless it has a newer ticket by
-	 * now. If the key is free, notify the first processes.
+	 * now.
 	 * @param request the last request of the process
 	 */
 	private void leaveQueue(String key, LockRequest request) {
-		if (this.queues.containsKey(key)) {
-			queue(key).leave(request.process(), request.ticket());
-		}
-		notifyFirst(key);
+		this.queues.computeIfPresent(key, (same, queue) -> {
+			queue.leave(request.process(), request.ticket());
+			return queue.isEmptyAt(this.clock.getAsLong()) ? null : queue;
+		});
 	}
 
 	/**
-	 * Add a process that has released a key after a split vote. If another one is the
-	 * first in the queue of the free key, notify only that: the others need not expect
-	 * that it has crashed.
-	 * @param released whether the request had acquired the key
+	 * Notify the first two processes in the queue of a free key, since the first one may
+	 * have crashed. One with a reservation knows that the key was free before.
+	 * @param released whether the key was held until now
+	 * @param loser a process that has lost a split vote and is still waiting; then only
+	 * the first process is notified, unless it is this one
 	 */
-	private void waitAgain(String key, LockRequest request, boolean released) {
-		if (released && request.ticket() != 0) {
-			queue(key).enter(request.process(), request.ticket(), false, this.clock.getAsLong());
+	private void announce(String key, boolean released, @Nullable String loser) {
+		List<String> processes = isHeld(key) ? List.of() : waiting(key);
+		if (processes.isEmpty() || (!released && queue(key).isReservedForFirst())) {
+			return;
 		}
-		List<String> processes = waiting(key);
-		if (!isHeld(key) && !processes.isEmpty() && !processes.get(0).equals(request.process())) {
+		if (!processes.get(0).equals(loser)) {
 			this.publisher.publish(key, processes.get(0), 0);
 		}
-	}
-
-	/**
-	 * Notify the first processes in the queue of a key if it is free.
-	 */
-	private void notifyFirst(String key) {
-		List<String> processes = isHeld(key) ? List.of() : waiting(key);
-		for (int i = 0; i < Math.min(NOTIFIED, processes.size()); i++) {
-			this.publisher.publish(key, processes.get(i), i);
+		if (processes.size() > 1 && loser == null) {
+			this.publisher.publish(key, processes.get(1), 1);
 		}
 	}
 
@@ -352,15 +341,13 @@ public final class LockTable {
 	}
 
 	/**
-	 * Notifies subscribers.
+	 * Sends announcements to the waiting processes.
 	 */
 	@FunctionalInterface
 	public interface Publisher {
 
 		/**
-		 * Notify the subscribers that a key is free.
-		 * @param process the process to notify, or {@link LockNode#ALL_RELEASES} for the
-		 * subscribers to all releases
+		 * Announce to a process that a key is free.
 		 * @param ahead how many processes are ahead of it in the queue
 		 */
 		void publish(String key, String process, int ahead);

@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 import io.github.redlock.quorum.master.QueueState;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +34,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProcessQueue {
 
+	/** Stands for the reservation of a process that waits for another key. */
+	static final long INDEFINITELY = Long.MAX_VALUE;
+
 	/** How long the key is reserved for a process after another one has requested it. */
 	private static final long RESERVATION_MICROS = TimeUnit.MILLISECONDS.toMicros(50);
+
+	private static final long MIN_RESERVATION_MICROS = TimeUnit.MILLISECONDS.toMicros(1);
+
+	/**
+	 * The reservation for a process that waits for another key, and asks once a second.
+	 */
+	private static final long BLOCKED_MICROS = TimeUnit.SECONDS.toMicros(1) + RESERVATION_MICROS;
 
 	/** Waiting processes repeat their requests more often than this. */
 	private static final long RETENTION_MICROS = TimeUnit.SECONDS.toMicros(10);
@@ -62,12 +73,10 @@ final class ProcessQueue {
 
 	/**
 	 * Add a process, or give it the ticket if that is larger. A reservation for it begins
-	 * anew, since its request shows that it is alive, unless it waits for another key.
-	 * @param waitsForOtherKey whether the key is free, but the process also waits for a
-	 * held one
+	 * anew, since its request shows that it is alive.
 	 * @param now the time in microseconds
 	 */
-	void enter(String process, long ticket, boolean waitsForOtherKey, long now) {
+	void enter(String process, long ticket, long now) {
 		if (isEmptyAt(now)) {
 			this.tickets.clear();
 			this.processes.clear();
@@ -78,7 +87,7 @@ final class ProcessQueue {
 			this.processes.add(process);
 			this.processes.sort(this.byTicket);
 		}
-		if (process.equals(this.reservedFor) && !waitsForOtherKey) {
+		if (process.equals(this.reservedFor)) {
 			this.reservedFor = null;
 		}
 		this.end = now + RETENTION_MICROS;
@@ -88,27 +97,47 @@ final class ProcessQueue {
 	 * Reserve the free key for the first process. If the reservation of that process has
 	 * expired, it is removed, and the next one becomes the first.
 	 * @param now the time in microseconds
+	 * @param announce receives the process for which a reservation begins
 	 * @return for how long the key is reserved for another process, in microseconds, or
 	 * zero if the process may acquire it
 	 */
-	long reserve(String process, long now) {
+	long reserve(String process, long now, Consumer<String> announce) {
 		String first = first();
 		long next = RESERVATION_MICROS;
 		if (!process.equals(first) && first.equals(this.reservedFor) && isReservationExpired(now)) {
 			remove(first);
 			first = first();
 			// others may have crashed with it
-			next = this.length / 2;
+			next = Math.max(Math.min(this.length, RESERVATION_MICROS) / 2, MIN_RESERVATION_MICROS);
 		}
 		if (process.equals(first)) {
 			return 0;
 		}
 		if (!first.equals(this.reservedFor)) {
-			this.reservedFor = first;
-			this.reservedUntil = now + next;
-			this.length = next;
+			reserveFor(first, next, now);
+			announce.accept(first);
 		}
-		return this.reservedUntil - now;
+		return (this.length == BLOCKED_MICROS) ? INDEFINITELY : this.reservedUntil - now;
+	}
+
+	/**
+	 * If a process is the first, reserve the free key until its next request.
+	 * @param process a process that has been refused because of another key
+	 */
+	void reserveIfFirst(String process, long now) {
+		if (process.equals(first())) {
+			reserveFor(process, BLOCKED_MICROS, now);
+		}
+	}
+
+	boolean isReservedForFirst() {
+		return first().equals(this.reservedFor);
+	}
+
+	private void reserveFor(String process, long micros, long now) {
+		this.reservedFor = process;
+		this.reservedUntil = now + micros;
+		this.length = micros;
 	}
 
 	// also if the clock was set back
@@ -130,10 +159,6 @@ final class ProcessQueue {
 
 	QueueState state(String process) {
 		return new QueueState(this.processes.indexOf(process), ticket(this.processes.get(this.processes.size() - 1)));
-	}
-
-	boolean contains(String process) {
-		return this.tickets.containsKey(process);
 	}
 
 	void remove(String process) {

@@ -23,7 +23,6 @@ import java.util.concurrent.CompletionStage;
 
 import io.github.redlock.RedLockException;
 import io.github.redlock.quorum.master.AcquireReply;
-import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.queue.CallerQueues;
 import io.github.redlock.quorum.queue.RetrySchedule;
@@ -49,8 +48,8 @@ import org.jspecify.annotations.Nullable;
 final class Acquisition implements CallerQueues.Caller {
 
 	/**
-	 * While the masters answer but name no holder, at least this many rounds are tried,
-	 * even after the wait time. Otherwise, all contenders could fail.
+	 * While the lock may be free in a moment, this many rounds are tried, even after the
+	 * wait time. Otherwise, all contenders could fail.
 	 */
 	private static final int MIN_ROUNDS_WITHOUT_HOLDER = 5;
 
@@ -74,12 +73,12 @@ final class Acquisition implements CallerQueues.Caller {
 
 	private Timer.Cancellable queueingTimeout = Timer.Cancellable.NONE;
 
+	/** Whether other callers of this process were ahead, so that a batch is likely. */
+	private boolean hasQueued;
+
 	private @Nullable Round round;
 
 	private int rounds;
-
-	/** How many rounds in a row were lost without a holder or a reservation. */
-	private int backOffAttempts;
 
 	/** The largest fencing token that the masters have reported. */
 	private long largestToken;
@@ -103,7 +102,8 @@ final class Acquisition implements CallerQueues.Caller {
 		this.options = options;
 		this.lease = options.leaseAfter(Duration.ZERO);
 		this.start = this.quorum.clocks().nanoTime();
-		this.retries = new RetrySchedule(this.quorum, context.announcements(), keys, () -> orFail(this::requestRound));
+		this.retries = new RetrySchedule(this.quorum, context.announcements(), context.random(), keys,
+				(poll) -> orFail(() -> requestRound(poll)));
 		this.observation = context.observer().acquiring(keys, options);
 		this.result.whenComplete((held, failure) -> {
 			if (this.result.isCancelled()) {
@@ -122,6 +122,11 @@ final class Acquisition implements CallerQueues.Caller {
 	@Override
 	public List<String> keys() {
 		return this.keys;
+	}
+
+	@Override
+	public RetrySchedule retries() {
+		return this.retries;
 	}
 
 	void begin() {
@@ -155,13 +160,13 @@ final class Acquisition implements CallerQueues.Caller {
 			queueingTimedOut();
 		}
 		else {
+			this.hasQueued = true;
 			this.queueingTimeout = this.quorum.loop().scheduleForCaller(this::queueingTimedOut, timeLeft());
 		}
 	}
 
 	private void becameFirst() {
-		boolean pauses = !this.options.waitFor().isZero() && this.context.announcements().hadForeignHolder(this.keys);
-		this.retries.scheduleRound(pauses ? this.quorum.nodeTimeout() : Duration.ZERO);
+		this.retries.begin(!this.options.waitFor().isZero());
 	}
 
 	/**
@@ -175,16 +180,17 @@ final class Acquisition implements CallerQueues.Caller {
 			return;
 		}
 		if (callers.isFirst(this) || callers.anyFirst(this, (first) -> first.withoutQuorum)) {
-			this.retries.scheduleRound(Duration.ZERO);
+			this.retries.begin(false);
 		}
 		else {
 			fail(LockFailures.busy(this.keys, elapsed()));
 		}
 	}
 
-	private void requestRound() {
+	// a poll goes to the back, or thousands of old waiters would starve all newer callers
+	private void requestRound(boolean poll) {
 		RoundLimiter limiter = this.quorum.limiter();
-		limiter.begin(this.retries.waitingSince(this.start), this::beginRound,
+		limiter.begin(poll ? this.quorum.clocks().nanoTime() : this.start, this::beginRound,
 				Durations.max(timeLeft(), this.quorum.callTimeout()),
 				() -> fail(LockFailures.notAsked(this.keys, elapsed(), limiter.waiting())));
 	}
@@ -210,15 +216,13 @@ final class Acquisition implements CallerQueues.Caller {
 			this.largestToken = Math.max(this.largestToken, this.round.replies().max(AcquireReply::token));
 		}
 		this.ticket = (this.ticket != 0) ? this.ticket : this.context.tickets().next();
-		boolean hasQueued = (this.queueingTimeout != Timer.Cancellable.NONE);
-		int tokens = (hasQueued || hasSuccessor()) ? Grant.MAX_BATCH_SIZE : 1;
+		int tokens = (this.hasQueued || hasSuccessor()) ? Grant.MAX_BATCH_SIZE : 1;
 		LockRequest request = new LockRequest(this.keys, this.context.newOwner(), this.lease, this.ticket, tokens);
 		Moment now = this.quorum.clocks().now();
 		long time = this.quorum.agreedTime();
 		long proposal = (time != 0) ? Math.max(time, this.largestToken + tokens) : 0;
 		this.rounds++;
-		this.round = new Round(this.quorum, request, now, proposal,
-				this.quorum.settings().maxBackOff(this.backOffAttempts + 1));
+		this.round = new Round(this.quorum, request, now, proposal, this.retries.maxBackOff());
 		return this.round;
 	}
 
@@ -234,43 +238,30 @@ final class Acquisition implements CallerQueues.Caller {
 			return;
 		}
 		this.withoutQuorum = verdict.isWithoutQuorum();
-		this.backOffAttempts = verdict.isHeldOrReserved() ? 0 : this.backOffAttempts + 1;
 		Replies replies = decided.replies();
 		Duration timeLeft = timeLeft();
 		if (timeLeft.compareTo(Duration.ZERO) > 0) {
-			retry(replies, verdict, timeLeft);
+			this.retries.retry(verdict, replies, timeLeft);
 		}
 		else if (verdict.isContended() && replies.mayBePartlyGranted()) {
-			// await the missing replies, and decide again
+			// the verdict stays, but a late grant would be worth another round
 			decided.allReplies().thenRun(() -> orFail(() -> roundDecided(decided, verdict)));
 		}
-		else if (isWithoutHolder(verdict, replies) && this.rounds < MIN_ROUNDS_WITHOUT_HOLDER) {
-			retry(replies, verdict, this.quorum.callTimeout());
+		else if (this.rounds < MIN_ROUNDS_WITHOUT_HOLDER && mayWinSoon(verdict, replies)) {
+			this.retries.retry(verdict, replies, this.quorum.callTimeout());
 		}
 		else {
 			giveUp(replies, verdict);
 		}
 	}
 
-	private static boolean isWithoutHolder(Verdict verdict, Replies replies) {
+	private boolean mayWinSoon(Verdict verdict, Replies replies) {
+		if (replies.isReservedForBlockedProcess()) {
+			// that process may not wait either, and would have left by the second round
+			return this.rounds == 1;
+		}
 		return verdict == Verdict.RESERVED || verdict == Verdict.MASTERS_UNSETTLED || verdict == Verdict.CLOCKS_DIFFER
 				|| (verdict.isContended() && replies.isPartlyGranted());
-	}
-
-	private void retry(Replies replies, Verdict verdict, Duration timeLeft) {
-		Duration pause = verdict.isHeldOrReserved() ? replies.majorityFreeAfter() : randomBackOff();
-		if (verdict.isContended()) {
-			this.retries.awaitTurn(Durations.min(pause, timeLeft), replies.masters(Granted.class::isInstance),
-					replies.hasForeignHolder());
-		}
-		else {
-			this.retries.backOff(Durations.min(pause, timeLeft));
-		}
-	}
-
-	private Duration randomBackOff() {
-		Duration longest = this.quorum.settings().maxBackOff(this.backOffAttempts);
-		return Duration.ofNanos(this.context.random().nextLong(longest.toNanos()) + 1);
 	}
 
 	private void giveUp(Replies replies, Verdict verdict) {
@@ -294,7 +285,7 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	/**
-	 * End without the lock. If the next caller requests the same keys, it inherits the
+	 * End without the lock. If the next caller requests the same key, it inherits the
 	 * place of this process in the queues of the masters.
 	 */
 	void fail(Throwable failure) {
@@ -315,7 +306,8 @@ final class Acquisition implements CallerQueues.Caller {
 
 	private void passOnTicket() {
 		Acquisition successor = this.context.callers().successor(this);
-		if (successor == null) {
+		// with several keys, one caller after the other could block the free ones forever
+		if (successor == null || this.keys.size() > 1) {
 			leaveMasterQueues();
 		}
 		else if (successor.ticket == 0) {

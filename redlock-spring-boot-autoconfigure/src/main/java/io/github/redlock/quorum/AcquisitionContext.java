@@ -44,8 +44,9 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 	static AcquisitionContext of(Quorum quorum, RandomGenerator random, LeaseNotifier notifier,
 			QuorumObserver observer) {
 		String process = HexFormat.of().toHexDigits(random.nextInt());
-		return new AcquisitionContext(quorum, new CallerQueues<>(), new Tickets(quorum.clocks()),
-				new Announcements(quorum, process), process, random, notifier, observer);
+		CallerQueues<Acquisition> callers = new CallerQueues<>();
+		return new AcquisitionContext(quorum, callers, new Tickets(quorum.clocks()),
+				new Announcements(quorum, process, callers), process, random, notifier, observer);
 	}
 
 	/**

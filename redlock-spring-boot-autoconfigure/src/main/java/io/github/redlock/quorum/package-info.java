@@ -94,10 +94,10 @@
  * </dl>
  * <h2>Where to change what</h2>
  * <ul>
- * <li>The back-off between rounds: {@code Acquisition.randomBackOff}. Its upper bound,
+ * <li>The back-off between rounds: {@code RetrySchedule.randomBackOff}. Its upper bound,
  * {@code QuorumSettings.maxBackOff}, also applies to failed renewals and to slow masters
  * that could decide a split vote. While the lock is held, the masters decide when the
- * next round begins ({@code RetrySchedule}, which also limits each pause to a second).
+ * next round begins (each pause is limited to a second).
  * <li>How often a suspended master is pinged, and a release retried:
  * {@code MasterWatch.MAINTENANCE_INTERVAL}.
  * <li>How a lock is restored on a master that lacks it: {@code LeaseKeeper.repair}.
@@ -112,9 +112,9 @@
  * in both, a key would need one expiry for each owner, and a process one ticket for each
  * mode. A release would notify all readers at the head of the queue, and readers need no
  * write-back. In this process, {@code CallerQueues} would have to let several callers
- * pass, but never pass a lock from a reader to a writer, and {@code Announcements} needs
- * a topic for each mode. {@code AcquireReply.Busy} and {@code Replies} would have to
- * expect several holders, and {@code GuardedTask} decides what covers a nested call.
+ * pass, but never pass a lock from a reader to a writer, and {@code Announcements} must
+ * reach all of them. {@code AcquireReply.Busy} and {@code Replies} would have to expect
+ * several holders, and {@code GuardedTask} decides what covers a nested call.
  * </ul>
  * <h2>Literature</h2>
  * <ul>

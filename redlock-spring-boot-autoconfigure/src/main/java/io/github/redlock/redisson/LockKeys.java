@@ -30,6 +30,9 @@ record LockKeys(String prefix, String tag) {
 	/** Puts all keys of the library on the same shard of a cluster. */
 	static final String HASH_TAG = "{redlock}:";
 
+	/** Needs the same permission as the channel of a process, but notifies nobody. */
+	static final String IDLE_CHANNEL = processChannel("none");
+
 	/** The prefix of the channels on which Redisson's own locks publish a release. */
 	private static final String CHANNEL_PREFIX = "redisson_lock__channel:";
 
@@ -52,13 +55,12 @@ record LockKeys(String prefix, String tag) {
 	}
 
 	/**
-	 * Return the channel on which a waiting process is notified that a lock is free.
-	 * @param name the name of the lock
+	 * Return the channel on which a process is notified that locks are free.
 	 * @param process the process
-	 * @return the channel
+	 * @return the channel, the same for all locks, and on their shard of a cluster
 	 */
-	String channel(String name, String process) {
-		return channel(name) + ":" + process;
+	static String processChannel(String process) {
+		return HASH_TAG + "process:" + process;
 	}
 
 	/**

@@ -131,14 +131,14 @@ record LockOperation<R>(String name, LockRequest request, long[] arguments, bool
 		}
 		String[] parts = reply.split(" ", PARTS_OF_BUSY);
 		return switch (parts[0]) {
-			case "held" -> new Busy((number(parts, 1) >= 0) ? Duration.ofMillis(number(parts, 1)) : null,
-					number(parts, 2), parts[3], queue(parts, 4), instance(parts[6], parts[7]));
+			case "held" ->
+				new Busy(remaining(parts), number(parts, 2), parts[3], queue(parts, 4), instance(parts[6], parts[7]));
 			case "granted" -> new Granted(number(parts, 1), new QueueState(0, number(parts, 2)));
 			case "recovering" ->
 				new Recovering(Duration.ofMillis(number(parts, 1)), Duration.ofMillis(number(parts, 2)));
 			case "new" -> new NewMaster(number(parts, 1), Duration.ofMillis(number(parts, 2)));
 			case "released" -> new AcquireReply.AlreadyReleased();
-			case "reserved" -> new Reserved(Duration.ofMillis(number(parts, 1)), number(parts, 2), queue(parts, 3));
+			case "reserved" -> new Reserved(remaining(parts), number(parts, 2), queue(parts, 3));
 			case "unreplicated" -> new Unreplicated();
 			default -> throw new IllegalArgumentException(reply);
 		};
@@ -160,6 +160,10 @@ record LockOperation<R>(String name, LockRequest request, long[] arguments, bool
 		// earlier versions of this library store only a number
 		int end = stored.indexOf(' ');
 		return (end >= 0) ? KeyRules.printable(stored.substring(end + 1)) : null;
+	}
+
+	private static @Nullable Duration remaining(String[] parts) {
+		return (number(parts, 1) >= 0) ? Duration.ofMillis(number(parts, 1)) : null;
 	}
 
 	private static QueueState queue(String[] parts, int index) {

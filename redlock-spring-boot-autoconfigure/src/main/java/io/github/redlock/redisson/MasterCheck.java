@@ -137,7 +137,8 @@ final class MasterCheck {
 	private static List<String> identity(LockScript.Sender sender, LockKeys keys, Duration timeout) throws Exception {
 		try {
 			List<byte[]> reply = LockScript.IDENTITY
-				.<List<byte[]>>evaluate(sender, keys.membership(), List.of(keys.channel(RedissonLockNode.REHEARSAL)))
+				.<List<byte[]>>evaluate(sender, keys.membership(),
+						List.of(keys.channel(RedissonLockNode.REHEARSAL), LockKeys.IDLE_CHANNEL))
 				.toCompletableFuture()
 				.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
 			return reply.stream().map((bytes) -> new String(bytes, StandardCharsets.UTF_8)).toList();

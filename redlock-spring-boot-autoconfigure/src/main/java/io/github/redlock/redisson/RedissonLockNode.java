@@ -26,8 +26,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 
 import io.github.redlock.quorum.master.AcquireReply.NewMaster;
@@ -103,7 +103,7 @@ final class RedissonLockNode implements LockNode {
 	RedissonLockNode(MasterConnection connection, RedissonSettings settings) {
 		this.connection = connection;
 		this.keys = LockKeys.of(settings.keyPrefix(), connection.isShard());
-		this.subscriptions = new Subscriptions(connection, this.keys.channel(REHEARSAL, "connection"));
+		this.subscriptions = new Subscriptions(connection);
 		this.membership = this.keys.membership();
 		this.tokenRetention = LockOperation.millis(settings.tokenRetention());
 		this.quarantine = millis(settings.quarantine());
@@ -253,18 +253,26 @@ final class RedissonLockNode implements LockNode {
 	}
 
 	@Override
-	public Timer.Cancellable subscribe(List<String> names, String process, Runnable subscribed, IntConsumer free) {
+	public void subscribe(String process, Runnable subscribed, ObjIntConsumer<String> announced) {
+		String prefix = this.keys.lock("");
+		this.subscriptions.subscribe(LockKeys.processChannel(process), subscribed, (message) -> {
+			String[] aheadAndLock = message.split(" ", 2);
+			if (aheadAndLock[1].startsWith(prefix)) {
+				announced.accept(aheadAndLock[1].substring(prefix.length()), Integer.parseInt(aheadAndLock[0]));
+			}
+		});
+	}
+
+	@Override
+	public Timer.Cancellable subscribeToReleases(List<String> names, Runnable mayBeFree) {
 		AtomicInteger missing = new AtomicInteger(names.size());
 		Runnable confirmed = () -> {
 			if (missing.decrementAndGet() <= 0) {
-				subscribed.run();
+				mayBeFree.run();
 			}
 		};
 		List<Timer.Cancellable> subscriptions = names.stream()
-			.map((name) -> process.equals(ALL_RELEASES)
-					? this.subscriptions.subscribe(this.keys.channel(name), confirmed, (message) -> free.accept(0))
-					: this.subscriptions.subscribe(this.keys.channel(name, process), confirmed,
-							(message) -> free.accept(Integer.parseInt(message))))
+			.map((name) -> this.subscriptions.subscribe(this.keys.channel(name), confirmed, (any) -> mayBeFree.run()))
 			.toList();
 		return () -> subscriptions.forEach(Timer.Cancellable::cancel);
 	}

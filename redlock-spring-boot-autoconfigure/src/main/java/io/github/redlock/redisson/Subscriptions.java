@@ -56,8 +56,6 @@ final class Subscriptions {
 
 	private final MasterConnection connection;
 
-	private final String firstChannel;
-
 	private final Set<Subscription> subscriptions = ConcurrentHashMap.newKeySet();
 
 	/** The client of the first subscription. Guarded by this. */
@@ -72,13 +70,8 @@ final class Subscriptions {
 	// guarded by this
 	private final OutageLogger outage;
 
-	/**
-	 * Create the subscriptions of a master.
-	 * @param firstChannel the channel of the first subscription, without messages
-	 */
-	Subscriptions(MasterConnection connection, String firstChannel) {
+	Subscriptions(MasterConnection connection) {
 		this.connection = connection;
-		this.firstChannel = firstChannel;
 		this.outage = new OutageLogger(Clocks.system(), Level.DEBUG, "it notifies this instance again",
 				"The Redis master " + connection.name() + " notifies this instance of free locks again");
 		connection.onConnected(() -> {
@@ -119,7 +112,7 @@ final class Subscriptions {
 		if (this.client == null || !current.sharesSubscriptions(this.client) || this.first.isCompletedExceptionally()) {
 			this.client = current;
 			this.attempts.clear();
-			this.first = current.topic(this.firstChannel).addListenerAsync(String.class, (name, message) -> {
+			this.first = current.topic(LockKeys.IDLE_CHANNEL).addListenerAsync(String.class, (name, message) -> {
 			}).toCompletableFuture().handle((id, failure) -> {
 				if (failure != null && !RedissonLockNode.isErrorReply(Futures.unwrap(failure))) {
 					throw new CompletionException(failure);

@@ -1,8 +1,10 @@
 -- Returns the run_id, the role, the maxmemory-policy, the number of replicas, whether there is an append-only file (0 or 1), and whether
 -- writes require a minimum number of replicas (0 or 1).
--- Unknown values are empty. Fails if the user may not publish to the channel in ARGV[1], or if the server cannot execute a script for all
+-- Unknown values are empty. Fails if the user may not publish to the channels in ARGV, or if the server cannot execute a script for all
 -- keys of the library (KEYS), since it is a node of a cluster.
-redis.call('publish', ARGV[1], '')
+for _, channel in ipairs(ARGV) do
+  redis.call('publish', channel, '')
+end
 local server = redis.call('info', 'server')
 local replication = redis.call('info', 'replication')
 local memory = redis.call('info', 'memory')

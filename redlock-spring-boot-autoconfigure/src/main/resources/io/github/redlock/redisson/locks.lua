@@ -5,7 +5,7 @@
 --   {lock}                      hash: owner -> lease in ms and name of the instance; expires with the lease, as Redisson's locks do
 --   redlock:token:{lock}        the largest fencing token
 --   redlock:queue:{lock}        sorted set: the processes that wait for the lock, by their tickets; the smallest one is first
---   redlock:turn:{lock}         the process for which the free lock is reserved, until when, and for how many ms in total
+--   redlock:turn:{lock}         the process for which the free lock is reserved, until when, for how many ms in total, and why
 --   redlock:void:{lock}:{owner} a tombstone: this owner has released the lock, so later requests for it are refused
 -- and for itself. A run is the identity of the server since its start or, for the primary of a group, since its promotion:
 --   redlock:member              the run that may vote
@@ -14,7 +14,8 @@
 --                               many ms the clock was set if that is the reason, and its end by the time on which the masters agree
 --   redlock:blank               a run without data, and when that was first noticed; admit.lua and quarantine.lua decide about it
 -- Points in time are those of this master's clock, in us. Each attempt to acquire a lock has a new owner, which begins with the 8 digits
--- of its process. Processes choose their tickets: larger than all that they know of.
+-- of its process. Processes choose their tickets: larger than all that they know of. Each one subscribes to the channel
+-- '{redlock}:process:' with its digits. In a cluster, that hash tag keeps the subscription on the shard of the locks.
 --
 -- KEYS: the n locks of each operation, then member and replication if any operation depends on whether this master votes.
 -- ARGV[1]: eight words for each operation, each terminated by a zero byte: its name, n, the owner, and five arguments, of which unused
@@ -159,54 +160,80 @@ local function slow_path(time)
     return not admitted and recover(lease, member, prefix .. 'recovery', prefix .. 'blank') or nil
   end
 
-  -- Enters the process into the queues of the locks if all are free, or else only into that of one held lock. Reserves free locks for
-  -- the first process in their queue. 'held' is whether others hold any of the locks.
+  -- Tells a process that a lock is free, and how many processes are ahead of it.
+  local function announce(lock, process, ahead)
+    call('publish', '{redlock}:process:' .. process, ahead .. ' ' .. lock)
+  end
+
+  -- Reserves a free lock for a process. The kind is 'next' if it is expected to acquire the lock, or 'blocked' if it waits for another one.
+  local function reserve(lock, process, ms, kind)
+    local turn = string.format('%s %.0f %s %s', process, time[1] * 1000000 + time[2] + ms * 1000, ms, kind)
+    call('set', 'redlock:turn:' .. lock, turn, 'px', 10000 + ms)
+  end
+
+  -- Reserves a free lock for the first process in its queue, and announces that. A process whose reservation has expired is removed.
+  -- Returns for how many us the lock is reserved: 0 if the calling process has become the first, infinity if the first one is blocked.
+  local function reserve_or_evict(lock, process)
+    local queue, reservation = 'redlock:queue:' .. lock, full_reservation
+    local head = call('zrange', queue, '0', '0')[1]
+    local reserved_for, reserved_until, length, kind = string.match(call('get', 'redlock:turn:' .. lock) or '', '(%S+) (%d+) (%d+) ?(%a*)')
+    if reserved_for == head then
+      -- more than the whole reservation is left if the clock was set back
+      local left = reserved_until - time[1] * 1000000 - time[2]
+      if left > 0 and left <= length * 1000 then
+        return kind == 'blocked' and math.huge or left
+      end
+      call('zrem', queue, head)
+      head = call('zrange', queue, '0', '0')[1]
+      -- others may have crashed with it
+      reservation = math.ceil(math.min(length, reservation) / 2)
+    end
+    if head == process then
+      return 0
+    end
+    reserve(lock, head, reservation, 'next')
+    announce(lock, head, 0)
+    return reservation * 1000
+  end
+
+  local function is_reserved_for(lock, process)
+    return string.match(call('get', 'redlock:turn:' .. lock) or '', '%S+') == process
+  end
+
+  -- Enters a process into the queue of a lock, or raises its ticket. This shows that it is alive, so its reservation begins anew.
+  local function enter_queue(lock, process, ticket)
+    local queue = 'redlock:queue:' .. lock
+    if tonumber(call('zscore', queue, process) or 0) < tonumber(ticket) then
+      call('zadd', queue, ticket, process)
+    end
+    -- waiting processes repeat their requests more often than this
+    call('pexpire', queue, '10000')
+    if is_reserved_for(lock, process) then
+      call('del', 'redlock:turn:' .. lock)
+    end
+  end
+
+  -- Enters a process into the queues of all its locks. 'held' is whether others hold any of them.
   -- Returns the number of processes ahead, the largest ticket, and for how many us the locks are reserved for others.
   local function enter_queues(first, last, process, ticket, held)
-    local now = time[1] * 1000000 + time[2]
     local ahead, largest_ticket, reserved = 0, 0, 0
-    -- a process waits for one held lock at a time, so that it does not block others from the free ones meanwhile
-    local waits_for_held = false
-    if last > first then
-      for i = first, last do
-        waits_for_held = waits_for_held or call('exists', KEYS[i]) == 1 and call('zscore', 'redlock:queue:' .. KEYS[i], process)
-      end
-    end
     for i = first, last do
-      local queue, turn, reservation = 'redlock:queue:' .. KEYS[i], 'redlock:turn:' .. KEYS[i], full_reservation
-      local free = call('exists', KEYS[i]) == 0
-      local present = call('zscore', queue, process)
-      local enters = not held or (not free and not waits_for_held)
-      if present or enters then
-        waits_for_held = waits_for_held or not free
-        if tonumber(present or 0) < tonumber(ticket) then
-          call('zadd', queue, ticket, process)
+      local queue = 'redlock:queue:' .. KEYS[i]
+      enter_queue(KEYS[i], process, ticket)
+      local rank = call('zrank', queue, process)
+      if rank > 0 and not held then
+        reserved = math.max(reserved, reserve_or_evict(KEYS[i], process))
+        rank = call('zrank', queue, process)
+      end
+      ahead = math.max(ahead, rank)
+      largest_ticket = math.max(largest_ticket, tonumber(call('zrange', queue, '-1', '-1', 'withscores')[2]))
+    end
+    if last > first and (held or reserved > 0) then
+      -- the free locks wait for the next request of the process, which follows within a second
+      for i = first, last do
+        if call('exists', KEYS[i]) == 0 and call('zrank', 'redlock:queue:' .. KEYS[i], process) == 0 then
+          reserve(KEYS[i], process, 1000 + full_reservation, 'blocked')
         end
-        -- waiting processes repeat their requests more often than this
-        call('pexpire', queue, '10000')
-        local reserved_for, reserved_until, length = string.match(call('get', turn) or '', '(%S+) (%d+) ?(%d*)')
-        -- the request shows that the process is alive, so a new reservation can follow, unless another lock blocks it
-        if reserved_for == process and not (free and held) then
-          call('del', turn)
-        end
-        local head = call('zrange', queue, '0', '0')[1]
-        -- the reservation has expired without a request, or the clock was set back
-        if free and head ~= process and reserved_for == head
-            and (now >= tonumber(reserved_until) or reserved_until - now > (tonumber(length) or reservation) * 1000) then
-          call('zrem', queue, head)
-          head = call('zrange', queue, '0', '0')[1]
-          -- others may have crashed with it
-          reservation = math.floor((tonumber(length) or reservation) / 2)
-        end
-        if free and head ~= process then
-          if reserved_for ~= head then
-            reserved_until = string.format('%.0f', now + reservation * 1000)
-            call('set', turn, head .. ' ' .. reserved_until .. ' ' .. reservation, 'px', 10000 + reservation)
-          end
-          reserved = math.max(reserved, tonumber(reserved_until) - now)
-        end
-        ahead = math.max(ahead, call('zrank', queue, process))
-        largest_ticket = math.max(largest_ticket, tonumber(call('zrange', queue, '-1', '-1', 'withscores')[2]))
       end
     end
     return ahead, largest_ticket, reserved
@@ -244,7 +271,7 @@ local function slow_path(time)
       elseif call('exists', KEYS[i]) == 1 then
         -- a key of another type counts as held
         local held = owned == 0 and call('hscan', KEYS[i], '0', 'count', '1')[2] or {}
-        holder = string.gsub(held[1] or 'foreign', '[%s%c]', '_')
+        holder = string.gsub(held[1] or 'unknown', '[%s%c]', '_')
         local ttl = call('pttl', KEYS[i])
         -- if more than the granted lease is left, the clock was set back; only the owners of this library have a lease
         local granted_lease = #holder == 32 and not string.find(holder, '%X') and tonumber(string.match(held[2], '^(%d+) '))
@@ -271,7 +298,8 @@ local function slow_path(time)
       return string.format('held %.0f %.0f %s %.0f %.0f %s', remaining, largest_token, holder, ahead, largest_ticket, latest)
     end
     if reserved > 0 then
-      return string.format('reserved %.0f %.0f %.0f %.0f', math.ceil(reserved / 1000), largest_token, ahead, largest_ticket)
+      remaining = reserved < math.huge and math.ceil(reserved / 1000) or -1
+      return string.format('reserved %.0f %.0f %.0f %.0f', remaining, largest_token, ahead, largest_ticket)
     end
     return nil, lease, largest_ticket
   end
@@ -279,24 +307,23 @@ local function slow_path(time)
   -- After a round that was lost to other callers, the process is still waiting, so it enters the queue of a lock that it has released.
   -- Otherwise, it leaves the queue, unless it has a newer ticket by now. If the lock is free, the first two processes in the queue are
   -- notified of their position, or only the first one if this process is still waiting.
-  local function update_queue(lock, channel, process, ticket, waiting, released)
-    local queue, turn = 'redlock:queue:' .. lock, 'redlock:turn:' .. lock
-    local present = tonumber(call('zscore', queue, process))
-    if waiting and released and ticket ~= '0' then
-      call('zadd', queue, math.max(ticket, present or 0), process)
-      call('pexpire', queue, '10000')
-      if string.match(call('get', turn) or '', '%S+') == process then
-        call('del', turn)
-      end
-    elseif not waiting and present and present <= tonumber(ticket) then
+  local function update_queue(lock, process, ticket, stay_queued, released)
+    local queue = 'redlock:queue:' .. lock
+    if stay_queued and released and ticket ~= '0' then
+      enter_queue(lock, process, ticket)
+    elseif not stay_queued and tonumber(call('zscore', queue, process) or math.huge) <= tonumber(ticket) then
       call('zrem', queue, process)
     end
-    if call('exists', lock) == 0 then
-      for position, waiter in ipairs(call('zrange', queue, '0', waiting and '0' or '1')) do
-        if not waiting or waiter ~= process then
-          call('publish', channel .. ':' .. waiter, position - 1)
-        end
-      end
+    local head, second = unpack(call('zrange', queue, '0', '1'))
+    -- a process with a reservation knows that the lock was free before
+    if not head or call('exists', lock) == 1 or (not released and is_reserved_for(lock, head)) then
+      return
+    end
+    if not (stay_queued and head == process) then
+      announce(lock, head, 0)
+    end
+    if second and not stay_queued then
+      announce(lock, second, 1)
     end
   end
 
@@ -359,7 +386,7 @@ end
 --   granted token ticket                                    only the first word if the token is the proposed one and nobody is waiting
 --   held ms token holder ahead ticket latest lease name     by others: the ms until the last lock expires or -1, the largest token, an
 --                                                           owner, and the owner of the lock that expires last, and its value
---   reserved ms token ahead ticket                          free, but kept for another process for this long
+--   reserved ms token ahead ticket                          free, but kept for another process for this long, or -1 if that one is blocked
 --   released                                                refused because of a tombstone
 -- or why this master does not vote:
 --   recovering ms step                                      in quarantine for this long; by how many ms the clock was set, or 0
@@ -426,7 +453,7 @@ local function release(slow_path, first, last, owner, unanswered, lease, ticket,
       released = true
     end
     if stay_queued == '1' or call('exists', 'redlock:queue:' .. KEYS[i]) == 1 then
-      slow_path().update_queue(KEYS[i], channel, string.sub(owner, 1, 8), ticket, stay_queued == '1', removed == 1)
+      slow_path().update_queue(KEYS[i], string.sub(owner, 1, 8), ticket, stay_queued == '1', removed == 1)
     end
   end
   -- a single unanswered request has arrived if the owner held a lock

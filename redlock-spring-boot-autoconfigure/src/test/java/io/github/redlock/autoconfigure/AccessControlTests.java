@@ -77,6 +77,8 @@ class AccessControlTests {
 				.toList();
 			CompletableFuture.allOf(run.toArray(CompletableFuture[]::new)).get(10, TimeUnit.SECONDS);
 			await().untilAsserted(() -> assertThat(MasterProbe.holders(masters, "lock:a")).isEqualTo(3));
+			masters.forEach((master) -> MasterProbe.of(master).command("HSET", "lock:foreign", "redisson:1", "1"));
+			assertThat(redLock.lock("foreign").waitFor(Duration.ofMillis(500)).tryAcquire()).isEmpty();
 			assertThat(redLock.inspect("a")).isPresent();
 			assertThat(one.getBean(QuorumLocks.class).breakLock("a").join()).isEqualTo(3);
 			masters.get(1).wipe();

@@ -101,9 +101,10 @@ class ClusterTests {
 	}
 
 	@Test
-	void failoverStartsAQuarantineAndPreservesExclusion() {
+	void failoverStartsAQuarantineAndPreservesExclusion() throws Exception {
 		RedLockClient one = instance();
 		RedLockClient other = instance();
+		handOver(one, other);
 		Lease lease = one.lock("failover").waitFor(LONG).acquire();
 		RedisMaster former = cluster.owner();
 		long start = System.nanoTime();
@@ -118,6 +119,7 @@ class ClusterTests {
 		System.out.printf("Without locks after a failover of a cluster: %d ms, 3000 of them in quarantine%n",
 				time.toMillis());
 		next.close();
+		await().atMost(LONG).until(() -> MasterProbe.of(cluster.owner()).subscribedProcesses() > 0);
 		cluster.awaitReplicas();
 	}
 

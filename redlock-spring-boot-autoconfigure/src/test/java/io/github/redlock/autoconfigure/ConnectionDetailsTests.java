@@ -161,7 +161,7 @@ class ConnectionDetailsTests {
 					MasterProbe master = MasterProbe.of(masters.get(0));
 					master.command("HSET", "lock:any", "0123456789abcdef".repeat(2), "60000 another instance");
 					CompletableFuture<Lease> waiting = context.getBean(RedLockClient.class).lock("any").acquireAsync();
-					await().until(() -> master.channels("redisson_lock__channel:{lock:any}:*") > 0);
+					await().until(() -> master.subscribedProcesses() > 0);
 					waiting.cancel(false);
 				});
 		}

@@ -123,6 +123,36 @@ public final class MasterProbe {
 	}
 
 	/**
+	 * Return how many processes have subscribed to announcements.
+	 * @return the number of their channels
+	 */
+	public long subscribedProcesses() {
+		return channels("{redlock}:process:????????");
+	}
+
+	/**
+	 * Return whether a process waits for a key, and would be notified of its release.
+	 * @param key the key as it is stored
+	 * @return whether the first process in its queue has subscribed on this server
+	 */
+	public boolean hasSubscribedWaiter(String key) {
+		return command("EVAL", """
+				local first = redis.call('zrange', KEYS[1], 0, 0)[1]
+				return first and redis.call('pubsub', 'numsub', '{redlock}:process:' .. first)[2]""", "1",
+				"redlock:queue:" + key)
+			.equals(":1");
+	}
+
+	/**
+	 * Return how many processes wait for a key.
+	 * @param key the key as it is stored
+	 * @return the length of its queue
+	 */
+	public long waiting(String key) {
+		return Long.parseLong(command("ZCARD", "redlock:queue:" + key).substring(1));
+	}
+
+	/**
 	 * Return how often this master has executed a command since its start.
 	 * @param name the command
 	 * @return the number of calls

@@ -120,7 +120,7 @@ class MisconfiguredMastersTests {
 	}
 
 	private static boolean hasSubscriber(RedisMaster master) {
-		return MasterProbe.of(master).channels("redisson_lock__channel*busy*") == 1;
+		return MasterProbe.of(master).subscribedProcesses() == 1;
 	}
 
 	@Test
@@ -184,7 +184,7 @@ class MisconfiguredMastersTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "~* &* +@all -info", "~* resetchannels +@all" })
+	@ValueSource(strings = { "~* &* +@all -info", "~* resetchannels +@all", "~* resetchannels &redisson* +@all" })
 	void reportsAMissingPermission(String permissions, CapturedOutput output) {
 		try (RedisMasters masters = RedisMasters.start(1, "user default on nopass " + permissions)) {
 			assertFailure("redlock.nodes=" + masters.nodes());

@@ -148,6 +148,21 @@ class SentinelGroupTests {
 
 	@Test
 	@Tag("long")
+	void promotedReplicaNotifiesAProcessThatSubscribedBefore() {
+		try (ConfigurableApplicationContext first = start(Duration.ZERO);
+				ConfigurableApplicationContext second = start(Duration.ZERO);
+				Lease lease = first.getBean(RedLockClient.class).lock("held").acquire()) {
+			second.getBean(RedLockClient.class).lock("held").waitFor(LONG.multipliedBy(3)).acquireAsync();
+			await().until(() -> MasterProbe.of(this.group.primary()).subscribedProcesses() == 1);
+			RedisMaster former = this.group.primary();
+			former.kill();
+			await().atMost(LONG).until(() -> this.group.primary() != former);
+			await().atMost(LONG).until(() -> MasterProbe.of(this.group.primary()).subscribedProcesses() == 1);
+		}
+	}
+
+	@Test
+	@Tag("long")
 	void excludesOthersIfThePromotedReplicaLacksTheLock() {
 		Duration length = Duration.ofSeconds(15);
 		try (ConfigurableApplicationContext first = start(length, this.masters.get(0).address(), NOWHERE);

@@ -17,6 +17,7 @@
 package io.github.redlock.memory;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -29,7 +30,6 @@ import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.time.Clocks;
-import io.github.redlock.quorum.time.Timer;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 
@@ -111,26 +111,20 @@ class InMemoryMastersTests {
 	}
 
 	@Test
-	void announceReleasesToAllOpenInstances() {
-		AtomicInteger heard = new AtomicInteger();
-		AtomicInteger heardByTheOther = new AtomicInteger();
-		AtomicInteger subscribed = new AtomicInteger();
+	void announceAReleaseToTheWaitingInstanceUntilItIsClosed() {
+		List<String> announced = new ArrayList<>();
+		LockRequest waiting = this.second.withTicket(1);
 		try (InMemoryMasters masters = new InMemoryMasters("lock:")) {
-			Timer.Cancellable subscription = node(masters).subscribe(List.of(this.key, "another"),
-					LockNode.ALL_RELEASES, subscribed::incrementAndGet, (ahead) -> heard.incrementAndGet());
 			try (InMemoryMasters other = new InMemoryMasters("lock:")) {
-				node(other).subscribe(List.of(this.key), LockNode.ALL_RELEASES, subscribed::incrementAndGet,
-						(ahead) -> heardByTheOther.incrementAndGet());
-				assertThat(subscribed).hasValue(2);
-				acquire(other, this.first, 1);
-				node(other).release(this.second, 0, false);
-				node(other).release(this.first, 0, false);
-				await().until(() -> heard.get() == 1 && heardByTheOther.get() == 1);
+				node(other).subscribe(waiting.process(), () -> announced.add("subscribed"),
+						(key, ahead) -> announced.add(key + " " + ahead));
+				acquire(masters, this.first, 1);
+				acquire(other, waiting, 1);
+				node(masters).release(this.first, 0, false);
 			}
-			subscription.cancel();
 			acquire(masters, this.first, 1);
 			node(masters).release(this.first, 0, false);
-			await().during(Duration.ofMillis(100)).until(() -> heard.get() == 1 && heardByTheOther.get() == 1);
+			assertThat(announced).containsExactly("subscribed", this.key + " 0");
 		}
 	}
 

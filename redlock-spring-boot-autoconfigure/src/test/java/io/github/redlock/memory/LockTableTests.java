@@ -19,6 +19,7 @@ package io.github.redlock.memory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +51,10 @@ class LockTableTests {
 	private static final Duration SHORTER_THAN_A_TURN = Duration.ofMillis(40);
 
 	private static final int SEQUENCES = 300;
+
+	private static final LockRequest BOTH = new LockRequest(List.of("key", "other"), "both----", LEASE).withTicket(10);
+
+	private static final LockRequest OTHER = new LockRequest(List.of("other"), "other---", LEASE).withTicket(20);
 
 	private long micros = 1;
 
@@ -91,6 +96,19 @@ class LockTableTests {
 	}
 
 	@Test
+	void notifiesTheProcessThatReplacesOneThatHasMissedItsTurn() {
+		LockRequest holder = ask("holder", 1);
+		ask("first---", 10);
+		ask("second--", 20);
+		this.table.release(holder, 0, false);
+		ask("third---", 30);
+		this.notified.clear();
+		this.micros += TimeUnit.MILLISECONDS.toMicros(50);
+		ask("third---", 30);
+		assertThat(this.notified).containsExactly("second-- 0");
+	}
+
+	@Test
 	void doesNotWaitLongForManyCrashedProcesses() {
 		LockRequest holder = ask("holder", 1);
 		for (int i = 0; i < 20; i++) {
@@ -121,17 +139,16 @@ class LockTableTests {
 	}
 
 	@Test
-	void waiterForOneKeyDoesNotBlockAnotherKey() {
+	void freeKeyStaysReservedForAWaiterThatStillNeedsAnotherOne() {
 		LockRequest holder = ask("holder", 1);
-		LockRequest both = new LockRequest(List.of("key", "other"), "both----", LEASE).withTicket(10);
-		LockRequest other = new LockRequest(List.of("other"), "other---", LEASE).withTicket(20);
-		assertThat(acquire(both)).isInstanceOf(Busy.class);
-		assertThat(acquire(other)).isInstanceOf(Granted.class);
+		for (int i = 0; i < 3; i++) {
+			assertThat(acquire(BOTH)).isInstanceOf(Busy.class);
+			this.micros += TimeUnit.SECONDS.toMicros(1);
+			assertThat(acquire(OTHER)).isInstanceOfSatisfying(Reserved.class,
+					(reserved) -> assertThat(reserved.remaining()).isNull());
+		}
 		this.table.release(holder, 0, false);
-		assertThat(acquire(both)).isInstanceOf(Busy.class);
-		this.table.release(other, 0, false);
-		assertThat(acquire(other.withTicket(30))).isInstanceOf(Reserved.class);
-		assertThat(acquire(both)).isInstanceOf(Granted.class);
+		assertThat(acquire(BOTH)).isInstanceOf(Granted.class);
 	}
 
 	@Test
@@ -151,7 +168,7 @@ class LockTableTests {
 		ask("first---", 10);
 		assertThat(this.notified).isEmpty();
 		this.table.release(holder, 0, false);
-		assertThat(this.notified).containsExactly(" 0", "first--- 0", "second-- 1");
+		assertThat(this.notified).containsExactly("first--- 0", "second-- 1");
 	}
 
 	@Test
@@ -159,7 +176,7 @@ class LockTableTests {
 		LockRequest early = ask("early---", 10);
 		ask("late----", 20);
 		this.table.release(early, 0, true);
-		assertThat(this.notified).containsExactly(" 0");
+		assertThat(this.notified).isEmpty();
 		assertThat(acquire(request("late----", 20))).isInstanceOf(Reserved.class);
 		assertThat(acquire(request("early---", 10))).isInstanceOf(Granted.class);
 	}
@@ -170,20 +187,25 @@ class LockTableTests {
 		ask("third---", 30);
 		ask("early---", 10);
 		this.table.release(late, 0, true);
-		assertThat(this.notified).containsExactly(" 0", "early--- 0");
+		assertThat(this.notified).containsExactly("early--- 0");
 	}
 
 	@Test
-	void waiterForAHeldKeyDoesNotBlockAnotherOneThatIsReleased() {
-		LockRequest held = ask("holder", 1);
-		LockRequest other = new LockRequest(List.of("other"), "other---", LEASE).withTicket(20);
-		acquire(other);
-		assertThat(acquire(new LockRequest(List.of("key", "other"), "both----", LEASE).withTicket(10)))
-			.isInstanceOf(Busy.class);
-		this.table.release(other, 0, false);
-		assertThat(acquire(other.withTicket(30))).isInstanceOf(Granted.class);
+	void waiterForSeveralKeysLosesAFreeOneIfItStopsAsking() {
+		ask("holder", 1);
+		acquire(BOTH);
+		assertThat(acquire(OTHER)).isInstanceOf(Reserved.class);
+		this.micros += TimeUnit.MILLISECONDS.toMicros(1050);
+		assertThat(acquire(OTHER)).isInstanceOf(Granted.class);
 		assertThat(this.table.waiting("key")).containsExactly("both----");
-		assertThat(this.table.owns(held)).isTrue();
+	}
+
+	@Test
+	void forgetsTheQueuesThatAWaiterLeavesEmpty() {
+		ask("holder", 1);
+		acquire(BOTH);
+		this.table.release(BOTH, 0, false);
+		assertThat(this.table).extracting("queues").isEqualTo(Map.of());
 	}
 
 	private LockRequest ask(String owner, long ticket) {
@@ -277,8 +299,11 @@ class LockTableTests {
 
 		private LockRequest request() {
 			String process = "process" + this.random.nextInt(4);
-			List<String> keys = (this.random.nextInt(5) == 0) ? List.of(this.name + "a", this.name + "b")
-					: List.of(this.name + "a");
+			List<String> keys = switch (this.random.nextInt(5)) {
+				case 0 -> List.of(this.name + "a", this.name + "b");
+				case 1 -> List.of(this.name + "b");
+				default -> List.of(this.name + "a");
+			};
 			return new LockRequest(keys, process + "-" + this.owners++, LEASE).withTicket(1 + this.random.nextInt(50));
 		}
 

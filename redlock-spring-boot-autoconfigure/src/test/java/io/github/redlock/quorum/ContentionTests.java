@@ -18,8 +18,12 @@ package io.github.redlock.quorum;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 
+import io.github.redlock.Lease;
+import io.github.redlock.LockBusyException;
 import io.github.redlock.quorum.round.Grant;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +38,10 @@ class ContentionTests {
 	private static final Duration WORK = Duration.ofMillis(1);
 
 	private static final int BATCHES = 40;
+
+	private static final List<String> BOTH = List.of("a", "b");
+
+	private static final LockOptions PATIENT = new LockOptions(PausedWorld.LEASE, Duration.ofMinutes(1));
 
 	private final PausedWorld world = new PausedWorld();
 
@@ -51,12 +59,70 @@ class ContentionTests {
 		assertThat(this.world.requests()).isBetween(BATCHES, 3 * BATCHES + 4 * processes.size());
 	}
 
+	@Test
+	void waiterForSeveralKeysAndThoseBehindItAskOnceASecond() {
+		this.world.addFastMasters();
+		holdA();
+		laterProcess().acquireAsync(BOTH, PATIENT);
+		CompletableFuture<Lease> behind = laterProcess().acquireAsync(List.of("b"), PATIENT);
+		this.world.run(Duration.ofMillis(500));
+		int before = this.world.requests();
+		this.world.run(Duration.ofSeconds(10));
+		assertThat(behind).isNotDone();
+		assertThat(this.world.requests() - before).isEqualTo(2 * 3 * 10);
+	}
+
+	@Test
+	void singleAttemptBehindAWaiterForSeveralKeysFailsSoon() {
+		holdA();
+		laterProcess().acquireAsync(BOTH, PATIENT);
+		CompletableFuture<Lease> once = laterProcess().acquireAsync(List.of("b"), PATIENT.withWaitFor(Duration.ZERO));
+		this.world.run(Duration.ofMillis(1));
+		int requests = this.world.requests();
+		this.world.run(Duration.ofMillis(500));
+		assertThat(this.world.requests()).as("the waiter is not woken").isEqualTo(requests);
+		assertThat(once).failsWithin(Duration.ZERO)
+			.withThrowableOfType(ExecutionException.class)
+			.withCauseInstanceOf(LockBusyException.class)
+			.withMessageContainingAll("2 rounds", "needs further keys");
+	}
+
+	@Test
+	void freeKeyIsBlockedNoLongerThanOneCallerWaitsForSeveralKeys() {
+		holdA();
+		QuorumLocks blocked = laterProcess();
+		blocked.acquireAsync(BOTH, PATIENT.withWaitFor(Duration.ofSeconds(2)));
+		blocked.acquireAsync(BOTH, PATIENT);
+		CompletableFuture<Lease> behind = laterProcess().acquireAsync(List.of("b"), PATIENT);
+		this.world.run(Duration.ofMillis(2001));
+		assertThat(behind).isCompleted();
+	}
+
+	@Test
+	void waiterForSeveralKeysIsNotOvertakenIfOneOfThemExpires() {
+		holdA();
+		laterProcess().acquireAsync(List.of("b"), PATIENT.withLease(Duration.ofMillis(100)).withRenew(false));
+		laterProcess().acquireAsync(BOTH, PATIENT);
+		CompletableFuture<Lease> behind = laterProcess().acquireAsync(List.of("b"), PATIENT);
+		this.world.run(Duration.ofSeconds(3));
+		assertThat(behind).isNotDone();
+	}
+
+	// so that its ticket is larger
+	private QuorumLocks laterProcess() {
+		this.world.run(Duration.ofMillis(1));
+		return this.world.process();
+	}
+
+	private void holdA() {
+		laterProcess().acquireAsync(List.of("a"), PATIENT).join();
+	}
+
 	private void acquire(QuorumLocks locks) {
-		locks.acquireAsync(List.of("a"), new LockOptions(PausedWorld.LEASE, Duration.ofMinutes(1)))
-			.thenAccept((lease) -> this.world.schedule(() -> {
-				lease.close();
-				this.done++;
-			}, WORK));
+		locks.acquireAsync(List.of("a"), PATIENT).thenAccept((lease) -> this.world.schedule(() -> {
+			lease.close();
+			this.done++;
+		}, WORK));
 	}
 
 }

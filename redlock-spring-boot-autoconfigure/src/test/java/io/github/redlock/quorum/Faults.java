@@ -65,6 +65,25 @@ final class Faults {
 	}
 
 	/**
+	 * Let a single process pause, have its clock set, and perhaps crash.
+	 * @param client the process
+	 */
+	void disturbOnly(SimulatedClient client) {
+		this.world.after(this.world.between(0, 10 * this.pace), () -> {
+			if (this.ended) {
+				return;
+			}
+			if (!client.isPaused() && this.world.chance(0.05)) {
+				client.crash();
+			}
+			else if (!client.isPaused()) {
+				client.disturb();
+			}
+			disturbOnly(client);
+		});
+	}
+
+	/**
 	 * Stop injecting faults, and repair the masters.
 	 */
 	void end() {

@@ -87,7 +87,7 @@ final class Habits {
 		return switch (this.setting) {
 			case CALM -> (this.calmHold == CALM_HOLDS[0] && !this.calmWithAtLeast) ? MANY_PROCESSES : FEW_PROCESSES;
 			case DISTANT -> MANY_PROCESSES;
-			case FAST_MASTERS -> FEW_PROCESSES + 2;
+			case FAST_MASTERS, MIXED -> FEW_PROCESSES + 2;
 			case LOADED -> 2;
 			default -> FEW_PROCESSES;
 		};
@@ -108,7 +108,7 @@ final class Habits {
 	int workers() {
 		int few = this.world.random.nextInt(2);
 		return switch (this.setting) {
-			case CALM -> 1 + few;
+			case CALM, MIXED -> 1 + few;
 			case DISTANT -> 1;
 			case CROWDED -> CROWD * (2 + few);
 			case LOADED -> LOAD;
@@ -120,8 +120,13 @@ final class Habits {
 		return switch (this.setting) {
 			case FAST_MASTERS, CROWDED, CALM, DISTANT -> KEYS.subList(0, 1);
 			case LOADED -> List.of("unique-" + this.uniqueKeys++);
-			default -> this.world.chance(0.1) ? KEYS : List.of(KEYS.get(this.world.random.nextInt(KEYS.size())));
+			case MIXED -> this.world.chance(0.3) ? KEYS : anyKey();
+			default -> this.world.chance(0.1) ? KEYS : anyKey();
 		};
+	}
+
+	List<String> anyKey() {
+		return List.of(KEYS.get(this.world.random.nextInt(KEYS.size())));
 	}
 
 	/**
@@ -135,6 +140,7 @@ final class Habits {
 			case LOADED -> new LockOptions(LEASES.get(1), LONG_WAIT);
 			case DISTANT -> new LockOptions(LEASES.get(2), LONG_WAIT);
 			case CALM -> new LockOptions(LEASES.get(2), LONG_WAIT, true, calmAtLeast(), null, null);
+			case MIXED -> new LockOptions(LEASES.get(1), this.world.chance(0.2) ? Duration.ZERO : LONG_WAIT);
 			default -> anyOptions();
 		};
 	}
@@ -163,6 +169,7 @@ final class Habits {
 			case CALM -> this.world.between(this.calmHold / 2, this.calmHold);
 			case DISTANT -> this.world.between(0, 2 * MILLIS);
 			case CROWDED -> this.world.between(0, 20 * MILLIS);
+			case MIXED -> this.world.between(0, this.world.chance(0.2) ? 200 * MILLIS : 5 * MILLIS);
 			case LOADED -> this.world.between(0, this.world.chance(0.02) ? 3 * lease.toNanos() : MILLIS);
 			default -> this.world.between(0, this.world.chance(0.2) ? 2 * lease.toNanos() : 20 * MILLIS);
 		};
@@ -174,7 +181,7 @@ final class Habits {
 	 */
 	long rest() {
 		return switch (this.setting) {
-			case CROWDED, CALM, DISTANT, LOADED -> this.world.between(0, MILLIS);
+			case CROWDED, CALM, DISTANT, MIXED, LOADED -> this.world.between(0, MILLIS);
 			default -> this.world.between(0, 50 * MILLIS);
 		};
 	}
@@ -193,7 +200,7 @@ final class Habits {
 	 * @return whether to cancel
 	 */
 	boolean cancel() {
-		return this.setting.hasFaults() && this.world.chance(0.1);
+		return (this.setting.hasFaults() || this.setting == Setting.MIXED) && this.world.chance(0.1);
 	}
 
 }

@@ -22,13 +22,15 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.IntConsumer;
+import java.util.function.ObjIntConsumer;
 
 import io.github.redlock.RedLockListener;
 import io.github.redlock.memory.LockTable;
@@ -55,11 +57,12 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	private final NavigableSet<Task> tasks = new TreeSet<>(
 			Comparator.comparingLong(Task::at).thenComparingLong(Task::number));
 
-	private final LockTable table = new LockTable(() -> this.nanos / 1_000, this::publish);
+	/** By master and process. */
+	private final Map<LockTable, Map<String, ObjIntConsumer<String>>> subscribers = new HashMap<>();
+
+	private final LockTable table = table();
 
 	private final List<LockNode> fastMasters = new ArrayList<>();
-
-	private final List<Subscriber> subscribers = new ArrayList<>();
 
 	private final List<RedLockListener> listeners = new ArrayList<>();
 
@@ -119,6 +122,18 @@ final class PausedWorld implements InvocationHandler, Clocks {
 		return process;
 	}
 
+	private LockTable table() {
+		Map<String, ObjIntConsumer<String>> subscribers = new HashMap<>();
+		LockTable table = new LockTable(() -> this.nanos / 1_000, (key, process, ahead) -> {
+			ObjIntConsumer<String> subscriber = subscribers.get(process);
+			if (subscriber != null) {
+				schedule(() -> subscriber.accept(key, ahead), Duration.ofNanos(1));
+			}
+		});
+		this.subscribers.put(table, subscribers);
+		return table;
+	}
+
 	private static LockNode node(InvocationHandler handler) {
 		return (LockNode) Proxy.newProxyInstance(LockNode.class.getClassLoader(), new Class<?>[] { LockNode.class },
 				handler);
@@ -129,7 +144,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	 */
 	void addFastMasters() {
 		for (boolean mayCrash : List.of(true, false)) {
-			LockTable own = new LockTable(() -> this.nanos / 1_000, this::publish);
+			LockTable own = table();
 			this.fastMasters.add(node((proxy, method, arguments) -> {
 				boolean fails = mayCrash && this.fastMasterCrashed && method.getReturnType() == CompletionStage.class;
 				return fails ? CompletableFuture.failedStage(new IllegalStateException("crashed"))
@@ -209,11 +224,10 @@ final class PausedWorld implements InvocationHandler, Clocks {
 
 	/**
 	 * Return everything that finished work has left behind.
-	 * @return locks on the master, subscribers, scheduled tasks, leases and acquisitions
+	 * @return locks on the master, scheduled tasks, leases and acquisitions
 	 */
 	List<Object> leftovers() {
 		List<Object> leftovers = new ArrayList<>(this.table.locks(""));
-		leftovers.addAll(this.subscribers);
 		// each process polls and maintains its master regularly, and waits for answers
 		if (this.tasks.size() > 3 * this.processes.size()) {
 			leftovers.addAll(this.tasks);
@@ -292,8 +306,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 			case "release" -> CompletableFuture.completedStage(
 					table.release((LockRequest) arguments[0], (Integer) arguments[1], (Boolean) arguments[2]));
 			case "breakLock" -> CompletableFuture.completedStage(table.breakLock((String) arguments[0]));
-			case "subscribe" ->
-				subscribe(new Subscriber((String) arguments[1], (IntConsumer) arguments[3]), (Runnable) arguments[2]);
+			case "subscribe" -> subscribe(table, arguments);
 			default -> InvocationHandler.invokeDefault(proxy, method, arguments);
 		};
 	}
@@ -314,21 +327,11 @@ final class PausedWorld implements InvocationHandler, Clocks {
 		return answer;
 	}
 
-	private Timer.Cancellable subscribe(Subscriber subscriber, Runnable subscribed) {
-		this.subscribers.add(subscriber);
-		subscribed.run();
-		return () -> this.subscribers.remove(subscriber);
-	}
-
-	private void publish(String key, String process, int ahead) {
-		this.subscribers.stream()
-			.filter((subscriber) -> subscriber.process.equals(process))
-			.toList()
-			.forEach((subscriber) -> schedule(() -> subscriber.free.accept(ahead), Duration.ofNanos(1)));
-	}
-
-	private record Subscriber(String process, IntConsumer free) {
-
+	@SuppressWarnings("unchecked")
+	private Object subscribe(LockTable table, @Nullable Object[] arguments) {
+		this.subscribers.get(table).put((String) arguments[0], (ObjIntConsumer<String>) arguments[2]);
+		((Runnable) arguments[1]).run();
+		return table;
 	}
 
 	private record Task(long at, long number, Runnable code) {

@@ -85,6 +85,9 @@ enum PlantedBug {
 	/** A process that was overtaken does not return to the queue. */
 	OVERTAKEN_NOT_QUEUED("L4", Setting.CALM),
 
+	/** A free key is not reserved for a process that also waits for a held one. */
+	FREE_KEY_NOT_RESERVED("L4", Setting.MIXED),
+
 	/** An acquire that arrives after its release puts its process into the queue. */
 	LATE_ACQUIRE_QUEUED("L4"),
 

@@ -83,8 +83,11 @@ final class Promises {
 	/** How often the masters have granted a lock to each process. */
 	private final Map<String, Integer> shares = new HashMap<>();
 
-	/** The processes that wait for a lock. */
-	private final Map<String, Queued> queued = new HashMap<>();
+	/** By key, the processes that wait for it. */
+	private final Map<String, Map<String, Queued>> queued = new HashMap<>();
+
+	/** By their name in the queues, while L4 is checked. */
+	private final Map<String, SimulatedClient> processes = new HashMap<>();
 
 	/** The next time to check for leftovers, which may remain for some seconds. */
 	private long nextLeftoverCheck;
@@ -92,6 +95,9 @@ final class Promises {
 	private @Nullable String violation;
 
 	private long freeSince;
+
+	/** The distance of the last holder from the masters. */
+	private long lastDistance;
 
 	private int leases;
 
@@ -143,6 +149,10 @@ final class Promises {
 
 	private boolean isCalm() {
 		return this.setting == Setting.CALM || this.setting == Setting.DISTANT;
+	}
+
+	private boolean checksOrder() {
+		return isCalm() || this.setting == Setting.MIXED;
 	}
 
 	private boolean isLoaded() {
@@ -239,21 +249,49 @@ final class Promises {
 	 * @param master the master
 	 */
 	void queued(LockRequest request, SimulatedMaster master) {
-		this.queued.computeIfAbsent(request.process(), (absent) -> new Queued()).masters.add(master);
+		if (checksOrder()) {
+			request.keys()
+				.forEach((key) -> queue(key).computeIfAbsent(request.process(), (absent) -> new Queued()).masters
+					.add(master));
+		}
 	}
 
-	private void overtakes(String process) {
-		this.shares.merge(process, 1, Integer::sum);
-		this.queued.remove(process);
-		this.queued.values()
-			.stream()
-			.filter((waiting) -> waiting.masters.size() >= QuorumSettings.majorityOf(this.masters.size()))
-			.forEach((waiting) -> require(waiting.others.merge(process, 1, Integer::sum) <= MAX_OVERTAKINGS,
-					"a process was overtaken more than twice by the same one (L4)"));
+	/**
+	 * Record that a process has told a master that it no longer waits.
+	 * @param request its last request
+	 * @param master the master
+	 */
+	void left(LockRequest request, SimulatedMaster master) {
+		if (checksOrder()) {
+			request.keys().forEach((key) -> queue(key).computeIfPresent(request.process(), (same, waiting) -> {
+				waiting.masters.remove(master);
+				waiting.others.clear();
+				return waiting;
+			}));
+		}
 	}
 
-	void requests(SimulatedClient client, String owner) {
-		this.asked.put(owner, client.trueTime());
+	private Map<String, Queued> queue(String key) {
+		return this.queued.computeIfAbsent(key, (absent) -> new HashMap<>());
+	}
+
+	// a process that pauses may miss its reservation
+	private void overtakes(String process, String key) {
+		queue(key).remove(process);
+		queue(key).forEach((other, waiting) -> {
+			if (waiting.masters.size() >= QuorumSettings.majorityOf(this.masters.size())
+					&& !this.processes.get(other).hasPaused()) {
+				require(waiting.others.merge(process, 1, Integer::sum) <= MAX_OVERTAKINGS,
+						"a process was overtaken more than twice by the same one (L4)");
+			}
+		});
+	}
+
+	void requests(SimulatedClient client, LockRequest request) {
+		this.asked.put(request.owner(), client.trueTime());
+		if (checksOrder()) {
+			this.processes.put(request.process(), client);
+		}
 	}
 
 	void abandons(SimulatedClient client, String owner) {
@@ -263,8 +301,9 @@ final class Promises {
 	void granted(SimulatedClient client, HeldLease lease) {
 		this.leases++;
 		LockRequest request = lease.grant().round().request();
-		if (this.rounds.add(lease.grant().round()) && isCalm()) {
-			overtakes(request.process());
+		if (this.rounds.add(lease.grant().round()) && checksOrder()) {
+			this.shares.merge(request.process(), 1, Integer::sum);
+			request.keys().forEach((key) -> overtakes(request.process(), key));
 		}
 		long age = client.trueTime() - this.asked.getOrDefault(request.owner(), Long.MIN_VALUE / 2);
 		require(lease.isValid() && age < request.lease().toNanos(), "a lease was returned without validity (S2)");
@@ -279,7 +318,21 @@ final class Promises {
 		long free = this.world.now() - this.freeSince;
 		require(!isCalm() || free <= this.habits.longestGap(), "nobody had the lock for " + free / MILLIS + " ms");
 		require(!isCalm() || free >= -LARGEST_DRIFT, "a lock was granted " + -free / MILLIS + " ms too early");
+		if (this.setting == Setting.DISTANT) {
+			checkHandOver(client, request.process(), free);
+		}
 		this.open.put(lease, new Work(client, this.world.now()));
+	}
+
+	/**
+	 * A hand-over takes two round trips: the release and its announcement, then the
+	 * request and its reply. Before its first lease, a process also has to subscribe.
+	 */
+	private void checkHandOver(SimulatedClient next, String process, long idle) {
+		long longest = this.lastDistance + 3 * next.distance() + 4 * SimulatedNode.MAX_JITTER;
+		require(this.shares.get(process) == 1 || idle <= longest,
+				"a hand-over took " + idle / MILLIS + " ms, more than two round trips");
+		this.lastDistance = next.distance();
 	}
 
 	void closing(HeldLease lease, Duration atLeast) {
@@ -307,6 +360,8 @@ final class Promises {
 	void waited(long nanos, Duration waitFor) {
 		require(nanos <= waitFor.toNanos() + LONGEST_OVERTIME,
 				"waited for " + nanos / MILLIS + " ms, not " + waitFor.toMillis() + " (L3)");
+		require(this.setting != Setting.MIXED || waitFor.isZero() || nanos < waitFor.toNanos() / 10 * 9,
+				"a caller starved for " + nanos / MILLIS + " ms (L4)");
 	}
 
 	void failed(Throwable failure) {

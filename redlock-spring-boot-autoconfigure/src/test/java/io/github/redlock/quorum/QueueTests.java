@@ -28,7 +28,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.IntConsumer;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.Stream;
 
 import io.github.redlock.Lease;
@@ -73,7 +73,7 @@ class QueueTests implements InvocationHandler, Clocks {
 
 	private final List<Duration> delays = new ArrayList<>();
 
-	private final List<IntConsumer> announcements = new ArrayList<>();
+	private final List<ObjIntConsumer<String>> announcements = new ArrayList<>();
 
 	private final List<Runnable> blockedTasks = new ArrayList<>();
 
@@ -331,7 +331,7 @@ class QueueTests implements InvocationHandler, Clocks {
 	}
 
 	private void announce() {
-		this.announcements.forEach((announcement) -> announcement.accept(0));
+		this.announcements.forEach((announcement) -> announcement.accept(KEYS.get(0), 0));
 	}
 
 	private long acquiresOf(Runnable action) {
@@ -399,7 +399,7 @@ class QueueTests implements InvocationHandler, Clocks {
 			case "acquire" -> CompletableFuture.completedStage(new TimedReply(reply(), this.nanos / 1000));
 			case "release" -> this.released;
 			case "ping", "breakLock", "confirm", "extend" -> CompletableFuture.completedStage(true);
-			case "subscribe" -> subscribe((Runnable) arguments[2], (IntConsumer) arguments[3]);
+			case "subscribe" -> subscribe(arguments);
 			default -> throw new UnsupportedOperationException(method.getName());
 		};
 	}
@@ -412,10 +412,11 @@ class QueueTests implements InvocationHandler, Clocks {
 				: new NotAsked("it is away", Duration.ZERO);
 	}
 
-	private Timer.Cancellable subscribe(Runnable subscribed, IntConsumer free) {
-		this.announcements.add(free);
-		subscribed.run();
-		return () -> this.announcements.remove(free);
+	@SuppressWarnings("unchecked")
+	private Object subscribe(@Nullable Object[] arguments) {
+		this.announcements.add((ObjIntConsumer<String>) arguments[2]);
+		((Runnable) arguments[1]).run();
+		return this;
 	}
 
 }

@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 
 import io.github.redlock.Lease;
 import io.github.redlock.RedLockListener;
+import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.QuorumSettings;
 import io.github.redlock.quorum.round.RoundLimiter;
@@ -102,7 +103,10 @@ final class SimulatedClient implements Clocks, Timer {
 		this.simulation = simulation;
 		this.masters = masters;
 		this.bug = bug;
-		this.sleeps = world.chance(0.3) || bug == PlantedBug.MONOTONIC_CLOCK_ONLY;
+		// with this drift, a suspension as long as a crash looks like a step of the
+		// masters
+		boolean maySleep = (simulation.setting() != Simulation.Setting.MIXED);
+		this.sleeps = (world.chance(0.3) && maySleep) || bug == PlantedBug.MONOTONIC_CLOCK_ONLY;
 		this.rate = 1 + world.between(-4_000_000, 4_000_000) / 1e9;
 		this.wallOffsetMicros = world.between(-3_000_000, 3_000_000);
 		this.distance = simulation.habits().distance();
@@ -244,6 +248,14 @@ final class SimulatedClient implements Clocks, Timer {
 	}
 
 	/**
+	 * Stop for so long that the others cannot tell it from a crash.
+	 */
+	void crash() {
+		cancelPendingPause();
+		pause(Simulation.BUSY_TIME);
+	}
+
+	/**
 	 * Cancel a pause that has not started.
 	 */
 	void cancelPendingPause() {
@@ -275,8 +287,8 @@ final class SimulatedClient implements Clocks, Timer {
 		});
 	}
 
-	void requests(String owner) {
-		promises().requests(this, owner);
+	void requests(LockRequest request) {
+		promises().requests(this, request);
 	}
 
 	/**
@@ -318,6 +330,10 @@ final class SimulatedClient implements Clocks, Timer {
 	 */
 	long pausedUntil() {
 		return this.pauses.isEmpty() ? Long.MIN_VALUE / 2 : this.pauses.get(this.pauses.size() - 1).end;
+	}
+
+	boolean hasPaused() {
+		return !this.pauses.isEmpty();
 	}
 
 	boolean isPaused() {

@@ -27,7 +27,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntConsumer;
+import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 
 import io.github.redlock.memory.LockTable;
@@ -88,8 +89,13 @@ final class SimulatedMaster {
 
 	private long upSince;
 
-	/** The subscribers by key and process. */
-	private final Map<List<String>, List<IntConsumer>> subscribers = new HashMap<>();
+	/** The subscribers to announcements, by their process. */
+	private final Map<String, ObjIntConsumer<String>> subscribers = new HashMap<>();
+
+	private final List<Consumer<String>> releaseSubscribers = new ArrayList<>();
+
+	/** Whether the current command announces nothing to the queues. */
+	private boolean silent;
 
 	private LockTable table = new LockTable(this::micros, this::publish);
 
@@ -243,6 +249,7 @@ final class SimulatedMaster {
 		recordDataLoss();
 		this.epoch++;
 		this.subscribers.clear();
+		this.releaseSubscribers.clear();
 		this.whenResumed.clear();
 		if (!keepsData) {
 			forget();
@@ -408,6 +415,10 @@ final class SimulatedMaster {
 		if (reply instanceof Granted) {
 			this.lastServed = request.ticket();
 		}
+		else if (this.bug == PlantedBug.FREE_KEY_NOT_RESERVED && reply instanceof Busy) {
+			List<String> free = request.keys().stream().filter((key) -> holder(key) == null).toList();
+			this.table.release(new LockRequest(free, request.owner(), request.lease(), request.ticket(), 0), 0, false);
+		}
 		else if (this.bug == PlantedBug.LATE_ACQUIRE_QUEUED && reply instanceof AcquireReply.AlreadyReleased) {
 			this.table.acquire(new LockRequest(request.keys(), request.process(), Duration.ZERO).withTicket(1), 0);
 		}
@@ -478,13 +489,36 @@ final class SimulatedMaster {
 			boolean anyOwner = (this.bug == PlantedBug.RELEASE_WITHOUT_OWNER_CHECK)
 					&& request.keys().stream().filter(this.table::breakLock).count() > 0;
 			int toRefuse = (this.bug != PlantedBug.NO_TOMBSTONE && !anyOwner) ? unanswered : 0;
-			return this.table.release(request, toRefuse, waiting) || anyOwner;
+			return releaseAndPublish(request, toRefuse, waiting) || anyOwner;
 		});
 	}
 
+	/**
+	 * Release the lock of a client that knows nothing of the queues.
+	 * @param request the request
+	 */
+	void releaseForeign(LockRequest request) {
+		this.silent = true;
+		releaseAndPublish(request, 0, false);
+		this.silent = false;
+	}
+
+	private boolean releaseAndPublish(LockRequest request, int unanswered, boolean waiting) {
+		boolean held = this.table.release(request, unanswered, waiting);
+		if (held) {
+			this.releaseSubscribers.forEach((subscriber) -> request.keys().forEach(subscriber));
+		}
+		if (!waiting) {
+			this.promises.left(request, this);
+		}
+		return held;
+	}
+
 	private void publish(String key, String process, int ahead) {
-		List.copyOf(this.subscribers.getOrDefault(List.of(key, process), List.of()))
-			.forEach((subscriber) -> subscriber.accept(ahead));
+		ObjIntConsumer<String> subscriber = this.subscribers.get(process);
+		if (subscriber != null && !this.silent) {
+			subscriber.accept(key, ahead);
+		}
 	}
 
 	private LockRequest shortened(LockRequest request) {
@@ -554,13 +588,12 @@ final class SimulatedMaster {
 		return true;
 	}
 
-	void subscribe(List<String> keys, String process, IntConsumer free) {
-		keys.forEach((key) -> this.subscribers.computeIfAbsent(List.of(key, process), (absent) -> new ArrayList<>())
-			.add(free));
+	boolean subscribe(String process, ObjIntConsumer<String> announced) {
+		return this.subscribers.put(process, announced) == null;
 	}
 
-	void unsubscribe(List<String> keys, String process, IntConsumer free) {
-		keys.forEach((key) -> this.subscribers.getOrDefault(List.of(key, process), new ArrayList<>()).remove(free));
+	List<Consumer<String>> releaseSubscribers() {
+		return this.releaseSubscribers;
 	}
 
 	private boolean isStill(NewMaster blank) {

@@ -23,8 +23,9 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.IntConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 
 import io.github.redlock.quorum.master.AcquireReply;
@@ -44,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedNode implements LockNode {
 
+	/** What a reliable network adds to the distance of a process at most. */
+	static final long MAX_JITTER = 3 * SimulatedWorld.MILLIS;
+
 	private final SimulatedWorld world;
 
 	private final SimulatedClient client;
@@ -59,6 +63,9 @@ final class SimulatedNode implements LockNode {
 	private long acquisitions;
 
 	private LongSupplier agreedTime = () -> 0;
+
+	private Runnable resubscribe = () -> {
+	};
 
 	private boolean reliable;
 
@@ -104,7 +111,7 @@ final class SimulatedNode implements LockNode {
 
 	@Override
 	public CompletionStage<TimedReply> acquire(LockRequest request, long proposal) {
-		this.client.requests(request.owner());
+		this.client.requests(request);
 		long waited = this.client.trueTime() - this.client.requestedSince(request.keys());
 		boolean late = waited > Simulation.SETTINGS.nodeTimeout().toNanos();
 		CompletionStage<TimedReply> reply = send(
@@ -152,7 +159,7 @@ final class SimulatedNode implements LockNode {
 
 	@Override
 	public CompletionStage<Boolean> extend(LockRequest request) {
-		this.client.requests(request.owner());
+		this.client.requests(request);
 		if (this.bug == PlantedBug.RENEWALS_LAST && this.client.waitingRounds() > 0) {
 			Overtaken renewal = new Overtaken(this.acquisitions + this.client.waitingRounds(),
 					new CompletableFuture<>());
@@ -195,24 +202,32 @@ final class SimulatedNode implements LockNode {
 	}
 
 	@Override
-	public Timer.Cancellable subscribe(List<String> keys, String process, Runnable subscribed, IntConsumer free) {
-		IntConsumer listener = (ahead) -> {
-			if (this.reliable || !this.world.chance(0.05)) {
-				this.world.after(delay(), () -> this.client.run(() -> free.accept(ahead)));
+	public void subscribe(String process, Runnable subscribed, ObjIntConsumer<String> announced) {
+		ObjIntConsumer<String> listener = (key, ahead) -> publish(() -> announced.accept(key, ahead));
+		this.resubscribe = () -> subscribe(() -> this.master.subscribe(process, listener), subscribed,
+				new AtomicBoolean());
+		this.resubscribe.run();
+	}
+
+	@Override
+	public Timer.Cancellable subscribeToReleases(List<String> keys, Runnable mayBeFree) {
+		Consumer<String> listener = (key) -> {
+			if (keys.contains(key)) {
+				publish(mayBeFree);
 			}
 		};
 		AtomicBoolean cancelled = new AtomicBoolean();
-		subscribe(() -> {
-			this.master.subscribe(keys, process, listener);
-			return null;
-		}, subscribed, cancelled);
+		subscribe(() -> this.master.releaseSubscribers().add(listener), mayBeFree, cancelled);
 		return () -> {
 			cancelled.set(true);
-			sendOnce(() -> {
-				this.master.unsubscribe(keys, process, listener);
-				return null;
-			});
+			sendOnce(() -> this.master.releaseSubscribers().remove(listener));
 		};
+	}
+
+	private void publish(Runnable message) {
+		if (this.reliable || !this.world.chance(0.05)) {
+			this.world.after(delay(), () -> this.client.run(message));
+		}
 	}
 
 	private void subscribe(Supplier<?> command, Runnable subscribed, AtomicBoolean cancelled) {
@@ -247,6 +262,7 @@ final class SimulatedNode implements LockNode {
 		if (this.epoch != this.master.epoch()) {
 			this.epoch = this.master.epoch();
 			reconnect();
+			this.client.schedule(this.resubscribe, Duration.ZERO);
 		}
 		if (this.master.isDown()) {
 			this.world.at(this.client.trueTime(), () -> this.client
@@ -317,7 +333,7 @@ final class SimulatedNode implements LockNode {
 		if (!this.reliable && this.world.chance(0.02)) {
 			return this.world.between(0, 300 * SimulatedWorld.MILLIS);
 		}
-		return this.client.distance() + this.world.between(100_000, 3 * SimulatedWorld.MILLIS);
+		return this.client.distance() + this.world.between(100_000, MAX_JITTER);
 	}
 
 	/**

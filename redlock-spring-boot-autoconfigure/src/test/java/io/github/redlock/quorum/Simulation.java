@@ -37,7 +37,7 @@ final class Simulation {
 
 	private static final long MILLIS = SimulatedWorld.MILLIS;
 
-	private static final long BUSY_TIME = 8_000 * MILLIS;
+	static final long BUSY_TIME = 8_000 * MILLIS;
 
 	private static final long MINUTE = 60_000 * MILLIS;
 
@@ -149,6 +149,10 @@ final class Simulation {
 		if (this.setting.hasFaults()) {
 			this.faults.begin();
 		}
+		if (this.setting == Setting.MIXED) {
+			this.faults.disturbOnly(this.clients.get(0));
+			new ForeignContender(this.world, this, this.masters).work();
+		}
 		long end = this.world.now() + busyTime();
 		this.world.runUntil(end, this.promises::check);
 		this.running = false;
@@ -227,11 +231,17 @@ final class Simulation {
 		/** The same, while many processes at different distances contend for one key. */
 		DISTANT,
 
+		/**
+		 * Callers request one key or both, ask once, or cancel. One process pauses or
+		 * crashes, and another client ignores the queues. No master fails.
+		 */
+		MIXED,
+
 		/** Nothing fails, but far more locks are requested than the masters can grant. */
 		LOADED;
 
 		boolean hasFaults() {
-			return this != CALM && this != DISTANT && this != LOADED;
+			return this != CALM && this != DISTANT && this != MIXED && this != LOADED;
 		}
 
 	}

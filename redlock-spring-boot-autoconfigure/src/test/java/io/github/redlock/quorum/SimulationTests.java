@@ -91,6 +91,11 @@ class SimulationTests {
 	}
 
 	@Test
+	void processesTakeTurnsWhateverTheirCallersRequest() {
+		run(Setting.MIXED);
+	}
+
+	@Test
 	void distantProcessesHaveAnEqualShare() {
 		run(Setting.DISTANT);
 	}
@@ -159,7 +164,7 @@ class SimulationTests {
 	private static long schedules(long usual, Setting setting) {
 		return switch (setting) {
 			case USUAL, NEW_MASTERS -> usual;
-			case CROWDED, CALM -> Math.max(1, usual / 10);
+			case CROWDED, CALM, MIXED -> Math.max(1, usual / 10);
 			case DISTANT, LOADED -> Math.max(1, usual / 100);
 			default -> Math.max(1, usual / 3);
 		};

@@ -145,11 +145,11 @@ class RollbackTests extends TwoInstances {
 			}
 		});
 		waiting.start();
-		soon().until(() -> subscribers() > 0);
+		soon().until(() -> waitingProcesses() > 0);
 		waiting.interrupt();
 		assertThat(ended.get(5, TimeUnit.SECONDS)).isInstanceOf(RedLockException.class)
 			.hasCauseInstanceOf(InterruptedException.class);
-		soon().atMost(AT_ONCE).until(() -> subscribers() == 0);
+		soon().atMost(AT_ONCE).until(() -> waitingProcesses() == 0);
 		lease.close();
 		soon().until(() -> holders(this.key) == 0);
 		soon().during(Duration.ofMillis(300)).until(() -> holders(this.key) == 0);
@@ -180,8 +180,8 @@ class RollbackTests extends TwoInstances {
 		return probe(index).command("EXISTS", stored(this.key)).equals(":1");
 	}
 
-	private long subscribers() {
-		return probe(0).channels("*" + stored(this.key) + "*");
+	private long waitingProcesses() {
+		return probe(0).waiting(stored(this.key));
 	}
 
 	private void foreignOn(String name, int count) {

@@ -101,14 +101,14 @@ class WaitingTests extends TwoInstances {
 
 	private CompletableFuture<Lease> waitFor(String name) {
 		CompletableFuture<Lease> waiting = this.other.lock(name).waitFor(MINUTE).acquireAsync();
-		soon().until(() -> probes().stream().allMatch((master) -> channels(master, name) == 1));
+		soon().until(() -> probes().stream().allMatch((master) -> isAwaited(master, name)));
 		// they have asked once more after subscribing
 		soon().pollDelay(Duration.ofMillis(50)).until(() -> !waiting.isDone());
 		return waiting;
 	}
 
 	@Test
-	void waitersSubscribeToAnyNumberOfKeys() {
+	void oneSubscriptionServesAnyNumberOfKeys() {
 		int keys = 200;
 		List<Lease> held = new ArrayList<>();
 		List<CompletableFuture<Lease>> waiting = new ArrayList<>();
@@ -118,20 +118,31 @@ class WaitingTests extends TwoInstances {
 		for (int i = 0; i < keys; i++) {
 			waiting.add(this.other.lock(this.key + i).waitFor(MINUTE).acquireAsync());
 		}
-		soon().until(() -> probes().stream().allMatch((master) -> channels(master, this.key) == keys));
+		soon().until(() -> probes().stream().allMatch((master) -> isAwaited(master, this.key + (keys - 1))));
+		assertThat(probe(0).channels("*" + stored(this.key) + "*")).isZero();
 		assertThat(waiting).noneMatch(CompletableFuture::isDone);
 		held.forEach(Lease::close);
 		waiting.forEach((future) -> future.orTimeout(10, TimeUnit.SECONDS).join().close());
 	}
 
-	/**
-	 * Return the number of locks with subscribers.
-	 * @param master the master that publishes the releases
-	 * @param name the prefix of the lock names
-	 * @return the number of channels
-	 */
-	private static long channels(MasterProbe master, String name) {
-		return master.channels("*{" + stored(name) + "*");
+	private static boolean isAwaited(MasterProbe master, String name) {
+		return master.hasSubscribedWaiter(stored(name));
+	}
+
+	@Test
+	void laterCallersDoNotOvertakeOneThatWaitsForSeveralKeys() throws Exception {
+		String second = this.key + ":second";
+		Lease first = this.one.lock(this.key).acquire();
+		Lease early = this.one.lock(second).acquire();
+		CompletableFuture<Lease> both = this.other.lock(this.key, second).waitFor(MINUTE).acquireAsync();
+		soon().until(() -> probes().stream().allMatch((master) -> isAwaited(master, this.key)));
+		early.close();
+		CompletableFuture<Lease> later = this.one.lock(second).waitFor(MINUTE).acquireAsync();
+		// longer than a reservation, which the next request extends
+		soon().during(Duration.ofMillis(2500)).until(() -> !later.isDone());
+		first.close();
+		both.get(10, TimeUnit.SECONDS).close();
+		later.get(10, TimeUnit.SECONDS).close();
 	}
 
 	@Test
@@ -139,9 +150,21 @@ class WaitingTests extends TwoInstances {
 		Lease lease = this.one.lock(this.key).acquire();
 		this.masters.get(0).kill();
 		CompletableFuture<Lease> waiting = this.other.lock(this.key).waitFor(MINUTE).acquireAsync();
-		soon().until(() -> channels(probe(1), this.key) == 1);
+		soon().until(() -> isAwaited(probe(1), this.key));
 		this.masters.get(0).start();
-		soon().until(() -> channels(probe(0), this.key) == 1);
+		soon().until(() -> isAwaited(probe(0), this.key));
+		lease.close();
+		waiting.get(10, TimeUnit.SECONDS).close();
+	}
+
+	@Test
+	void subscriptionOutlastsItsConnection() throws Exception {
+		Lease lease = this.one.lock(this.key).acquire();
+		CompletableFuture<Lease> waiting = waitFor(this.key);
+		for (int i = 0; i < 3; i++) {
+			probes().forEach((master) -> master.command("CLIENT", "KILL", "TYPE", "pubsub"));
+			soon().until(() -> probes().stream().allMatch((master) -> isAwaited(master, this.key)));
+		}
 		lease.close();
 		waiting.get(10, TimeUnit.SECONDS).close();
 	}
@@ -196,7 +219,7 @@ class WaitingTests extends TwoInstances {
 			waiting
 				.add(CompletableFuture.supplyAsync(() -> instance.lock(this.key).waitFor(MINUTE).acquire(), threads));
 		}
-		soon().until(() -> probes().stream().allMatch((master) -> channels(master, this.key) == 1));
+		soon().until(() -> probes().stream().allMatch((master) -> isAwaited(master, this.key)));
 		Duration time = Duration.ofSeconds(3);
 		soon().pollDelay(Duration.ofSeconds(1)).until(() -> waiting.stream().noneMatch(CompletableFuture::isDone));
 		long[] asked = requests();

@@ -44,6 +44,13 @@ public sealed interface AcquireReply {
 	}
 
 	/**
+	 * Return how long the master keeps refusing, or {@code null} if that is unknown.
+	 */
+	default @Nullable Duration remaining() {
+		return null;
+	}
+
+	/**
 	 * Return whether the master has refused because of other callers. It may have this
 	 * process in its queue now.
 	 */
@@ -111,15 +118,16 @@ public sealed interface AcquireReply {
 	 * The keys are free, but other processes have been waiting for longer.
 	 *
 	 * @param remaining how long the keys remain reserved for another process, unless it
-	 * acquires them
+	 * acquires them; {@code null} while it waits for further keys
 	 * @param token the largest fencing token that the master has stored for the keys
 	 * @param queue the queue, which now includes this process
 	 */
-	record Reserved(Duration remaining, long token, QueueState queue) implements AcquireReply {
+	record Reserved(@Nullable Duration remaining, long token, QueueState queue) implements AcquireReply {
 
 		@Override
 		public String toString() {
-			return "reserved for another process that has been waiting for longer";
+			return "reserved for another process that has been waiting for longer"
+					+ ((this.remaining != null) ? "" : ", and needs further keys");
 		}
 
 	}

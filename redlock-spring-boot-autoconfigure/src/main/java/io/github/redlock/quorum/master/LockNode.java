@@ -19,8 +19,8 @@ package io.github.redlock.quorum.master;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.ObjIntConsumer;
 
 import io.github.redlock.quorum.master.AcquireReply.NewMaster;
 import io.github.redlock.quorum.time.Timer;
@@ -38,9 +38,6 @@ import org.jspecify.annotations.Nullable;
  * @since 0.1.0
  */
 public interface LockNode {
-
-	/** Stands for no particular process when subscribing. */
-	String ALL_RELEASES = "";
 
 	/** So many unanswered requests that a release always leaves a tombstone. */
 	int ALWAYS_TOMBSTONE = Integer.MAX_VALUE;
@@ -70,8 +67,8 @@ public interface LockNode {
 
 	/**
 	 * Request a lock on all keys of a request. If the master refuses because of other
-	 * processes, and the request has a ticket, this process enters the queue of one held
-	 * key, or those of all keys if they are free.
+	 * processes, and the request has a ticket, this process enters the queues of all
+	 * keys.
 	 * @param proposal the fencing token to store; the master chooses a larger one if the
 	 * stored tokens leave no room for those of the request
 	 */
@@ -164,16 +161,22 @@ public interface LockNode {
 	CompletionStage<Boolean> quarantine(Duration step);
 
 	/**
-	 * Subscribe to messages that keys are free. A master sends them to the first
-	 * processes in the queue. If it cannot be reached, the subscription begins later.
-	 * @param process the process that waits for them, or {@link #ALL_RELEASES} to be
-	 * notified of each release, also of locks that do not use the queues
-	 * @param subscribed runs each time that the subscription has become active, on any
-	 * thread
-	 * @param free receives how many processes are ahead, on any thread
-	 * @return a handle to cancel the subscription
+	 * Subscribe to the announcements that keys are free, which a master sends to the
+	 * first processes in their queues. If it cannot be reached, the subscription begins
+	 * later. It lasts as long as this node. The callbacks run on any thread.
+	 * @param subscribed runs each time that the subscription has become active
+	 * @param announced receives the key, and how many processes are ahead
 	 */
-	Timer.Cancellable subscribe(List<String> keys, String process, Runnable subscribed, IntConsumer free);
+	void subscribe(String process, Runnable subscribed, ObjIntConsumer<String> announced);
+
+	/**
+	 * Subscribe to all releases of keys, since foreign holders announce nothing. The
+	 * default does nothing, which suits a master without foreign clients.
+	 * @param mayBeFree runs after each release, and when the subscription becomes active
+	 */
+	default Timer.Cancellable subscribeToReleases(List<String> keys, Runnable mayBeFree) {
+		return Timer.Cancellable.NONE;
+	}
 
 	/**
 	 * Check whether the master answers.

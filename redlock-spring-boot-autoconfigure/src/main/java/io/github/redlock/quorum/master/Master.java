@@ -25,7 +25,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 
 import io.github.redlock.KeyRules;
@@ -223,9 +223,13 @@ public final class Master implements MasterChannel.Listener {
 	/**
 	 * Subscribe as {@link LockNode#subscribe} does, with callbacks on the event loop.
 	 */
-	public Timer.Cancellable subscribe(List<String> keys, String process, Runnable subscribed, IntConsumer free) {
-		return this.node.subscribe(keys, process, () -> this.loop.execute(subscribed),
-				(ahead) -> this.loop.execute(() -> free.accept(ahead)));
+	public void subscribe(String process, Runnable subscribed, ObjIntConsumer<String> announced) {
+		this.node.subscribe(process, () -> this.loop.execute(subscribed),
+				(key, ahead) -> this.loop.execute(() -> announced.accept(key, ahead)));
+	}
+
+	public Timer.Cancellable subscribeToReleases(List<String> keys, Runnable mayBeFree) {
+		return this.node.subscribeToReleases(keys, () -> this.loop.execute(mayBeFree));
 	}
 
 	void sendUrgent(Supplier<CompletionStage<Boolean>> operation, Consumer<@Nullable Boolean> callback) {

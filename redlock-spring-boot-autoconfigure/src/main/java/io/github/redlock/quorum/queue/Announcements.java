@@ -17,158 +17,77 @@
 package io.github.redlock.quorum.queue;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.BitSet;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.IntConsumer;
 
-import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.time.Timer;
 
 /**
- * Receives the messages by which the masters announce that a lock is free, and how many
- * processes are ahead of this one. A subscription outlives its last listener for a while,
- * because the next one usually follows soon.
+ * Tells the first caller of a key when a master announces that the key is free. One
+ * subscription serves all keys of this process. Only keys with a foreign holder, which
+ * announces nothing, need subscriptions of their own.
  */
 public final class Announcements {
 
-	private static final Duration LINGER = Duration.ofMillis(500);
+	private static final Duration FOREIGN_HOLDER_RETENTION = Duration.ofSeconds(10);
 
-	/** While its subscription lingers, this process remembers a foreign holder. */
-	private static final Duration FOREIGN_LINGER = Duration.ofSeconds(10);
-
-	private static final int MAX_REMEMBERED_TOPICS = 1000;
+	private static final int MAX_FOREIGN_HOLDERS = 1000;
 
 	private final Quorum quorum;
 
 	private final String process;
 
-	private final Map<Topic, Subscription> subscriptions = new HashMap<>();
+	private final CallerQueues<?> callers;
 
-	public Announcements(Quorum quorum, String process) {
+	/** When a caller last waited for a foreign holder of the keys, the oldest first. */
+	private final Map<List<String>, Long> foreignHolders = new LinkedHashMap<>();
+
+	private boolean subscribed;
+
+	public Announcements(Quorum quorum, String process, CallerQueues<?> callers) {
 		this.quorum = quorum;
 		this.process = process;
+		this.callers = callers;
 	}
 
 	/**
-	 * Subscribe to announcements.
-	 * @param listener receives how many processes are ahead of this one, after each
-	 * announcement, and once a majority has confirmed the subscription
+	 * Subscribe on all masters, unless an earlier caller has done that. Until a master
+	 * has confirmed it, any announcement may be missed.
 	 */
-	Timer.Cancellable subscribe(Topic topic, IntConsumer listener) {
-		Subscription subscription = this.subscriptions.computeIfAbsent(topic, Subscription::new);
-		subscription.listeners.add(listener);
-		subscription.linger.cancel();
-		return () -> subscription.remove(listener);
-	}
-
-	/**
-	 * Return whether a foreign holder has recently had the keys. Before this process
-	 * requests them, it pauses, so that such clients can acquire the lock, too.
-	 */
-	public boolean hadForeignHolder(List<String> keys) {
-		return this.subscriptions.containsKey(new Topic(keys, true));
-	}
-
-	/**
-	 * Return on how many masters this process is next, or may be. All listeners of a
-	 * topic share this count.
-	 */
-	int readyMasters(Topic topic) {
-		return ready(topic).cardinality();
-	}
-
-	/**
-	 * Count masters as ready without an announcement.
-	 */
-	void assumeReady(Topic topic, List<Master> masters) {
-		masters.forEach((master) -> ready(topic).set(master.index()));
-	}
-
-	/**
-	 * Forget the announcements so far.
-	 */
-	void reset(Topic topic) {
-		ready(topic).clear();
-	}
-
-	private BitSet ready(Topic topic) {
-		Subscription subscription = this.subscriptions.get(topic);
-		return (subscription != null) ? subscription.ready : new BitSet(0);
-	}
-
-	/**
-	 * What announcements are about.
-	 *
-	 * @param keys the keys
-	 * @param allReleases whether to be notified also of releases by foreign holders
-	 */
-	record Topic(List<String> keys, boolean allReleases) {
-
-	}
-
-	/**
-	 * The subscription to a topic on all masters.
-	 */
-	private final class Subscription {
-
-		private final Quorum quorum = Announcements.this.quorum;
-
-		private final Topic topic;
-
-		private final List<Timer.Cancellable> onMasters = new ArrayList<>();
-
-		private final Set<IntConsumer> listeners = new LinkedHashSet<>();
-
-		private final BitSet confirmed = new BitSet();
-
-		private final BitSet ready = new BitSet();
-
-		private Timer.Cancellable linger = Timer.Cancellable.NONE;
-
-		Subscription(Topic topic) {
-			this.topic = topic;
-			String recipient = topic.allReleases ? LockNode.ALL_RELEASES : Announcements.this.process;
-			for (Master master : this.quorum.masters()) {
-				this.onMasters.add(master.subscribe(topic.keys, recipient, () -> confirmed(master),
-						(ahead) -> announced(master, ahead)));
-			}
+	void subscribe() {
+		if (this.subscribed) {
+			return;
 		}
-
-		private void confirmed(Master master) {
-			boolean again = this.confirmed.get(master.index());
-			this.confirmed.set(master.index());
-			if (!again && this.confirmed.cardinality() == this.quorum.majority()) {
-				// a release may have been missed, so act as if all had announced one
-				this.ready.set(0, this.quorum.size());
-				announced(master, 0);
-			}
+		for (Master master : this.quorum.masters()) {
+			master.subscribe(this.process,
+					() -> this.callers.firsts().forEach((first) -> first.retries().ready(master)),
+					(key, ahead) -> this.callers.first(key)
+						.ifPresent((first) -> first.retries().announced(master, ahead)));
 		}
+		this.subscribed = true;
+	}
 
-		private void announced(Master master, int ahead) {
-			if (ahead == 0) {
-				this.ready.set(master.index());
+	Timer.Cancellable subscribeToForeignHolder(List<String> keys, RetrySchedule retries) {
+		List<Timer.Cancellable> subscriptions = this.quorum.masters()
+			.stream()
+			.map((master) -> master.subscribeToReleases(keys, () -> retries.ready(master)))
+			.toList();
+		return () -> {
+			subscriptions.forEach(Timer.Cancellable::cancel);
+			this.foreignHolders.remove(keys);
+			this.foreignHolders.put(keys, this.quorum.clocks().nanoTime());
+			if (this.foreignHolders.size() > MAX_FOREIGN_HOLDERS) {
+				this.foreignHolders.remove(this.foreignHolders.keySet().iterator().next());
 			}
-			List.copyOf(this.listeners).forEach((listener) -> listener.accept(ahead));
-		}
+		};
+	}
 
-		private void remove(IntConsumer listener) {
-			Map<Topic, Subscription> all = Announcements.this.subscriptions;
-			if (this.listeners.remove(listener) && this.listeners.isEmpty()) {
-				boolean remembered = this.topic.allReleases && all.size() <= MAX_REMEMBERED_TOPICS;
-				this.linger = this.quorum.loop().scheduleForCaller(() -> {
-					all.remove(this.topic);
-					this.onMasters.forEach(Timer.Cancellable::cancel);
-				}, remembered ? FOREIGN_LINGER : LINGER);
-			}
-		}
-
+	boolean hadForeignHolder(List<String> keys) {
+		Long waited = this.foreignHolders.get(keys);
+		return waited != null && this.quorum.clocks().nanoTime() - waited < FOREIGN_HOLDER_RETENTION.toNanos();
 	}
 
 }

@@ -22,6 +22,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -97,6 +98,15 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 		return next;
 	}
 
+	Optional<C> first(String key) {
+		return Optional.ofNullable(at(key, 0));
+	}
+
+	// a copy, since callers may leave meanwhile
+	List<C> firsts() {
+		return this.queues.values().stream().map((queue) -> queue.iterator().next()).toList();
+	}
+
 	public Stream<C> all() {
 		return this.queues.values().stream().flatMap(Set::stream).distinct();
 	}
@@ -119,6 +129,8 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 	public interface Caller {
 
 		List<String> keys();
+
+		RetrySchedule retries();
 
 	}
 

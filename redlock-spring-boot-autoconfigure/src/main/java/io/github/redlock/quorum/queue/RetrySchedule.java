@@ -17,18 +17,22 @@
 package io.github.redlock.quorum.queue;
 
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
+import java.util.random.RandomGenerator;
 
+import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.round.Quorum;
+import io.github.redlock.quorum.round.Replies;
+import io.github.redlock.quorum.round.Verdict;
 import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.Timer;
 
 /**
- * Schedules the rounds of an acquisition, one at a time. If the lock is held, the next
- * round begins when a majority of the masters announces that this process is next, or
- * after a pause. A new subscription to the announcements causes one more round, since a
- * release may have been missed before.
+ * Schedules the rounds of an acquisition, one at a time. The next round begins after a
+ * pause. If others have the lock, it begins earlier once a majority of the masters is
+ * ready: each has announced that this process is next, or has granted the last round.
  */
 public final class RetrySchedule {
 
@@ -37,7 +41,7 @@ public final class RetrySchedule {
 		/** The end of the pause begins the next round. */
 		PAUSING,
 
-		/** The end of the pause or the announcements of a majority begin it. */
+		/** The end of the pause or a ready majority begins it. */
 		AWAITING_TURN,
 
 		IN_ROUND,
@@ -53,116 +57,140 @@ public final class RetrySchedule {
 
 	private final Announcements announcements;
 
-	private final Runnable round;
+	private final RandomGenerator random;
+
+	private final List<String> keys;
+
+	private final RoundRequest round;
+
+	/** The masters on which this process may be next, since the last round began. */
+	private final BitSet ready = new BitSet();
+
+	/** The longest pause that the announcements since then allow. */
+	private Duration longestPause = MAX_PAUSE;
 
 	private State state = State.PAUSING;
 
-	private Announcements.Topic topic;
-
-	private Timer.Cancellable subscription = Timer.Cancellable.NONE;
+	private Timer.Cancellable foreignReleases = Timer.Cancellable.NONE;
 
 	private Timer.Cancellable pause = Timer.Cancellable.NONE;
 
 	/** When the pause ends, by the monotonic clock. */
 	private long pauseEnd;
 
-	/** Whether the pause ends although the lock is not expected to be free. */
-	private boolean polling;
+	/** How many rounds in a row were lost without a holder or a reservation. */
+	private int backOffAttempts;
 
-	/**
-	 * Create the schedule of an acquisition.
-	 * @param round requests a round, which ends with {@link #awaitTurn}, {@link #backOff}
-	 * or {@link #end()}
-	 */
-	public RetrySchedule(Quorum quorum, Announcements announcements, List<String> keys, Runnable round) {
+	public RetrySchedule(Quorum quorum, Announcements announcements, RandomGenerator random, List<String> keys,
+			RoundRequest round) {
 		this.quorum = quorum;
 		this.announcements = announcements;
-		this.topic = new Announcements.Topic(keys, false);
+		this.random = random;
+		this.keys = keys;
 		this.round = round;
 	}
 
 	/**
-	 * Request a round after a pause of at most a second, unless one is in progress.
+	 * Request the first round, unless a round is in progress.
+	 * @param mayPause whether to give a recent foreign holder time to acquire the lock
 	 */
-	public void scheduleRound(Duration delay) {
-		if (this.state == State.IN_ROUND || this.state == State.ENDED) {
-			return;
+	public void begin(boolean mayPause) {
+		if (this.state != State.IN_ROUND && this.state != State.ENDED) {
+			boolean pauses = mayPause && this.announcements.hadForeignHolder(this.keys);
+			requestRoundAfter(pauses ? this.quorum.nodeTimeout() : Duration.ZERO);
 		}
-		this.pause.cancel();
-		this.polling = delay.compareTo(MAX_PAUSE) > 0;
-		if (delay.isNegative() || delay.isZero()) {
-			requestRound();
-			return;
-		}
-		Duration length = Durations.min(delay, MAX_PAUSE);
-		this.pause = this.quorum.loop().scheduleForCaller(this::requestRound, length);
-		this.pauseEnd = this.quorum.clocks().nanoTime() + length.toNanos();
-	}
-
-	private void requestRound() {
-		this.state = State.IN_ROUND;
-		this.round.run();
-	}
-
-	/**
-	 * Return the time by which the requested round is ordered under load. A mere poll
-	 * goes to the back, or thousands of old waiters would starve all newer callers.
-	 * @param arrival when the caller arrived, by the monotonic clock
-	 */
-	public long waitingSince(long arrival) {
-		return this.polling ? this.pauseEnd : arrival;
 	}
 
 	/**
 	 * Forget the earlier announcements, because the masters are about to be asked.
 	 */
 	public void resetAnnouncements() {
-		this.announcements.reset(this.topic);
+		this.ready.clear();
+		this.longestPause = MAX_PAUSE;
 	}
 
 	/**
-	 * Begin the next round after a pause, whatever the masters announce.
-	 */
-	public void backOff(Duration pause) {
-		this.state = State.PAUSING;
-		scheduleRound(pause);
-	}
-
-	/**
-	 * Begin the next round when a majority announces that this process is next.
+	 * Schedule the next round after one that was lost.
 	 * @param longest the maximum pause before it
-	 * @param granted the masters that granted the last round, and need not announce
-	 * @param foreignHolder whether a client that does not queue holds the lock
 	 */
-	public void awaitTurn(Duration longest, List<Master> granted, boolean foreignHolder) {
-		if (this.subscription == Timer.Cancellable.NONE || (foreignHolder && !this.topic.allReleases())) {
-			this.subscription.cancel();
-			this.topic = new Announcements.Topic(this.topic.keys(), foreignHolder);
-			this.subscription = this.announcements.subscribe(this.topic, this::announced);
+	public void retry(Verdict verdict, Replies replies, Duration longest) {
+		Duration expected = verdict.isHeldOrReserved() ? replies.majorityFreeAfter() : randomBackOff();
+		this.backOffAttempts = verdict.isHeldOrReserved() ? 0 : this.backOffAttempts + 1;
+		Duration pause = Durations.min(expected, longest);
+		if (verdict.isContended()) {
+			awaitTurn(pause, replies.masters(Granted.class::isInstance), replies.hasForeignHolder());
 		}
-		this.state = State.AWAITING_TURN;
-		// before the grants are counted, which are not announcements
-		boolean announcedDuringRound = this.announcements.readyMasters(this.topic) > 0;
-		Duration pause = announcedDuringRound ? Durations.min(longest, longestAfterAnnouncement(0)) : longest;
-		this.announcements.assumeReady(this.topic, granted);
-		scheduleRound(isNext() ? Duration.ZERO : pause);
+		else {
+			backOff(pause);
+		}
 	}
 
-	private void announced(int ahead) {
-		Duration pause = isNext() ? Duration.ZERO : longestAfterAnnouncement(ahead);
-		if (this.state == State.AWAITING_TURN && pause.toNanos() < this.pauseEnd - this.quorum.clocks().nanoTime()) {
-			scheduleRound(pause);
+	/**
+	 * Return the upper bound of the next back-off.
+	 */
+	public Duration maxBackOff() {
+		return this.quorum.settings().maxBackOff(this.backOffAttempts + 1);
+	}
+
+	private Duration randomBackOff() {
+		return Duration.ofNanos(this.random.nextLong(maxBackOff().toNanos()) + 1);
+	}
+
+	void backOff(Duration pause) {
+		this.state = State.PAUSING;
+		requestRoundAfter(Durations.min(pause, MAX_PAUSE));
+	}
+
+	void awaitTurn(Duration pause, List<Master> granted, boolean foreignHolder) {
+		this.announcements.subscribe();
+		if (foreignHolder && this.foreignReleases == Timer.Cancellable.NONE) {
+			this.foreignReleases = this.announcements.subscribeToForeignHolder(this.keys, this);
+		}
+		granted.forEach((master) -> this.ready.set(master.index()));
+		this.state = State.AWAITING_TURN;
+		requestRoundAfter(isNext() ? Duration.ZERO : Durations.min(pause, this.longestPause));
+	}
+
+	void announced(Master master, int ahead) {
+		// the processes ahead may have crashed, or other masters may be down
+		this.longestPause = Durations.min(this.longestPause, this.quorum.nodeTimeout().multipliedBy(ahead + 1L));
+		if (this.state == State.AWAITING_TURN
+				&& this.longestPause.toNanos() < this.pauseEnd - this.quorum.clocks().nanoTime()) {
+			requestRoundAfter(this.longestPause);
+		}
+		if (ahead == 0) {
+			ready(master);
+		}
+	}
+
+	/**
+	 * Count a master on which this process may be next: it has announced that, a foreign
+	 * holder has released the lock there, or either may have been missed.
+	 */
+	void ready(Master master) {
+		this.ready.set(master.index());
+		if (this.state == State.AWAITING_TURN && isNext()) {
+			requestRoundAfter(Duration.ZERO);
 		}
 	}
 
 	private boolean isNext() {
-		return this.announcements.readyMasters(this.topic) >= this.quorum.majority();
+		return this.ready.cardinality() >= this.quorum.majority();
 	}
 
-	// the processes ahead may have crashed, or other masters may be down; a process that
-	// subscribes to all releases also hears its own, and would retry again and again
-	private Duration longestAfterAnnouncement(int ahead) {
-		return this.topic.allReleases() ? MAX_PAUSE : this.quorum.nodeTimeout().multipliedBy(ahead + 1L);
+	private void requestRoundAfter(Duration delay) {
+		this.pause.cancel();
+		if (delay.isNegative() || delay.isZero()) {
+			requestRound(false);
+			return;
+		}
+		this.pause = this.quorum.loop().scheduleForCaller(() -> requestRound(delay.equals(MAX_PAUSE)), delay);
+		this.pauseEnd = this.quorum.clocks().nanoTime() + delay.toNanos();
+	}
+
+	private void requestRound(boolean poll) {
+		this.state = State.IN_ROUND;
+		this.round.request(poll);
 	}
 
 	/**
@@ -171,7 +199,21 @@ public final class RetrySchedule {
 	public void end() {
 		this.state = State.ENDED;
 		this.pause.cancel();
-		this.subscription.cancel();
+		this.foreignReleases.cancel();
+	}
+
+	/**
+	 * Requests a round, which is followed by {@link #retry} or {@link #end()}.
+	 */
+	@FunctionalInterface
+	public interface RoundRequest {
+
+		/**
+		 * Request a round.
+		 * @param poll whether nothing but the maximum pause has caused it
+		 */
+		void request(boolean poll);
+
 	}
 
 }

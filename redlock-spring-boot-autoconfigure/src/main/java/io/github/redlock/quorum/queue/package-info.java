@@ -21,29 +21,29 @@
  * <li>{@link io.github.redlock.quorum.queue.CallerQueues}: callers wait <b>in order</b>;
  * only the first one asks the masters.
  * <li>It asks with a <b>ticket</b> ({@link io.github.redlock.quorum.queue.Tickets}). A
- * master that refuses puts the process into its <b>queue</b>, and replies how many are
- * <b>ahead</b>. A request for several keys waits for one held key at a time.
+ * master that refuses puts the process into the <b>queue</b> of each key.
  * <li>The refusals name the <b>holder</b>. It is certain if a majority names it, and
  * likely if the masters that have not voted could make up that majority.
- * <li>The process opens a <b>subscription</b>
- * ({@link io.github.redlock.quorum.queue.Announcements}), and then asks once more, since
- * it may have missed a release. The subscription stays open briefly for the next caller.
- * <li>When the lock is released, the masters <b>announce</b> that to the first processes
- * in the queue. {@link io.github.redlock.quorum.queue.RetrySchedule} begins the next
- * round once a majority has announced that this process is next, or has granted the last
- * round.
+ * <li>When the lock is released, the masters <b>announce</b> that to the first two
+ * processes in the queue, with their position. Each process has one channel for this
+ * ({@link io.github.redlock.quorum.queue.Announcements}).
+ * <li>{@link io.github.redlock.quorum.queue.RetrySchedule} begins the next round once a
+ * majority is <b>ready</b>: has announced that this process is next, or has granted the
+ * last round.
  * <li>Otherwise, the round begins after a <b>pause</b>: until the lease expires, and at
  * most a second. After an announcement, it is one node timeout for this process and for
  * each one ahead.
  * <li>A free lock is <b>reserved</b> for the first process, which may have crashed. The
  * reservation expires shortly after another process asks, and the first one loses its
- * place.
+ * place. Each further one has half the time.
+ * <li>A first process that also needs a held key is <b>blocked</b>. Each of its requests
+ * reserves its free keys until the next one is due, or it would starve.
  * <li>If callers have queued in the process, the lock passes from caller to caller. Their
  * fencing tokens come from a <b>token range</b> that the round has obtained. At the end
  * of this <b>batch</b> ({@link io.github.redlock.quorum.round.Grant}), the lock is
  * released. Then the next caller asks the masters, behind the processes that wait there.
  * <li>A caller that gives up <b>leaves</b> the queues, or passes its place on to the next
- * caller for the same keys.
+ * caller for the same key.
  * </ol>
  * Four further concepts apply if the masters name no holder, or the holder does not
  * queue:

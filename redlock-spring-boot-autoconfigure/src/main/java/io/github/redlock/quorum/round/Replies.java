@@ -165,6 +165,13 @@ public final class Replies {
 	}
 
 	/**
+	 * Return whether a majority reserves the lock for a process that needs further keys.
+	 */
+	public boolean isReservedForBlockedProcess() {
+		return isMajority(count((reply) -> reply instanceof Reserved && reply.remaining() == null));
+	}
+
+	/**
 	 * Return whether a client that does not queue on the masters holds the lock.
 	 */
 	public boolean hasForeignHolder() {
@@ -206,18 +213,15 @@ public final class Replies {
 
 	/**
 	 * Return when a majority can grant the lock, according to the masters that have
-	 * voted: when the current leases and reservations have expired.
+	 * voted: when the current leases and reservations have expired. A master that has not
+	 * replied yet may be free already.
 	 * @return the time from now, that of {@link ChronoUnit#FOREVER} if it is unknown
 	 */
 	public Duration majorityFreeAfter() {
-		List<Duration> ends = sorted((reply) -> {
-			if (reply instanceof Busy busy) {
-				return Objects.requireNonNullElse(busy.remaining(), NEVER);
-			}
-			return (reply instanceof Reserved reserved) ? reserved.remaining()
-					: (reply instanceof Granted) ? Duration.ZERO : NEVER;
-		});
-		return (votes() == 0) ? NEVER : ends.get(Math.min(this.quorum.majority(), votes()) - 1);
+		List<Duration> ends = sorted((reply) -> (reply instanceof Granted) ? Duration.ZERO
+				: Objects.requireNonNullElse(reply.isRefusal() ? reply.remaining() : null, NEVER));
+		int needed = Math.min(this.quorum.majority() - missing(), votes());
+		return (votes() == 0) ? NEVER : ends.get(Math.max(needed, 1) - 1);
 	}
 
 	private <V extends Comparable<V>> List<V> sorted(Function<AcquireReply, V> value) {
@@ -253,7 +257,8 @@ public final class Replies {
 		StringJoiner text = new StringJoiner("; ", " (", ")");
 		answers.forEach((master, answer) -> text.add(master + ": " + answer));
 		if (verdict.isContended()) {
-			return new LockBusyException("The lock on " + keys + " is still held elsewhere " + tried + text, keys);
+			return new LockBusyException("The lock on " + keys + " is still held or reserved elsewhere " + tried + text,
+					keys);
 		}
 		String required = this.quorum.majority() + " of " + this.quorum.size();
 		String reason = switch (verdict) {

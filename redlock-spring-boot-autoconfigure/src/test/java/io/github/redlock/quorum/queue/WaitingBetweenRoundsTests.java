@@ -22,7 +22,8 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntConsumer;
+import java.util.Random;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -56,7 +57,9 @@ class WaitingBetweenRoundsTests implements Clocks {
 
 	private final Quorum quorum = quorum();
 
-	private final Announcements announcements = new Announcements(this.quorum, "this");
+	private final CallerQueues<Caller> callers = new CallerQueues<>();
+
+	private final Announcements announcements = new Announcements(this.quorum, "this", this.callers);
 
 	private int asked;
 
@@ -92,14 +95,17 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	@Test
-	void aReleaseOnAMinorityDoesNotEndThePauseIfAllReleasesAreAnnounced() {
+	void onlyReleasesOnAMajorityEndTheWaitForAForeignHolder() {
 		RetrySchedule waiting = refused();
 		beginRound(waiting);
 		waiting.resetAnnouncements();
 		waiting.awaitTurn(LONG, List.of(), true);
 		int pauses = this.pauses.size();
-		announce(1, 0);
+		release(1);
 		assertThat(this.pauses).hasSize(pauses);
+		assertThat(this.asked).isZero();
+		release(2);
+		assertThat(this.asked).isOne();
 	}
 
 	@Test
@@ -108,6 +114,23 @@ class WaitingBetweenRoundsTests implements Clocks {
 		announceAll(1);
 		assertThat(this.asked).isZero();
 		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT.multipliedBy(2));
+	}
+
+	@Test
+	void leavesTimeToTheProcessAheadEvenIfARoundWasInProgress() {
+		RetrySchedule waiting = refused();
+		beginRound(waiting);
+		waiting.resetAnnouncements();
+		announceAll(1);
+		waiting.awaitTurn(LONG, List.of(), false);
+		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT.multipliedBy(2));
+	}
+
+	@Test
+	void ignoresAnnouncementsForOtherKeys() {
+		refused();
+		this.nodes.forEach((node) -> node.listeners.forEach((listener) -> listener.accept("other", 0)));
+		assertThat(this.asked).isZero();
 	}
 
 	@Test
@@ -164,9 +187,9 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	@Test
-	void missesNoAnnouncementBeforeItsListenerIsAdded() {
+	void missesNoAnnouncementDuringTheFirstRound() {
 		refused().end();
-		RetrySchedule next = new RetrySchedule(this.quorum, this.announcements, KEYS, () -> this.asked++);
+		RetrySchedule next = schedule();
 		beginRound(next);
 		next.resetAnnouncements();
 		announceAll(0);
@@ -192,22 +215,44 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	@Test
-	void subscribesToAllReleasesIfTheHolderDoesNotQueue() {
+	void laterCallersNeitherSubscribeNorAskOnceMore() {
+		refused().end();
+		waiting();
+		assertThat(this.asked).isZero();
+		assertThat(this.nodes).allSatisfy((node) -> assertThat(node.listeners).hasSize(1));
+	}
+
+	@Test
+	void subscribesToReleasesWhileItWaitsForAForeignHolder() {
 		RetrySchedule waiting = refused();
-		assertThat(this.nodes).allSatisfy((node) -> assertThat(node.recipients).containsExactly("this"));
+		assertThat(this.nodes).allSatisfy((node) -> assertThat(node.releaseListeners).isEmpty());
 		for (boolean foreignHolder : List.of(true, true, false)) {
 			beginRound(waiting);
 			waiting.awaitTurn(LONG, List.of(), foreignHolder);
 		}
-		assertThat(this.nodes)
-			.allSatisfy((node) -> assertThat(node.recipients).containsExactly("this", LockNode.ALL_RELEASES));
+		assertThat(this.nodes).allSatisfy((node) -> assertThat(node.releaseListeners).hasSize(1));
+		waiting.end();
+		assertThat(this.nodes).allSatisfy((node) -> assertThat(node.releaseListeners).isEmpty());
+	}
+
+	@Test
+	void pausesBeforeTheFirstRoundForTenSecondsAfterAForeignHolder() {
+		RetrySchedule waiting = refused();
+		waiting.awaitTurn(LONG, List.of(), true);
+		waiting.end();
+		schedule().begin(true);
+		assertThat(this.asked).isZero();
+		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT);
+		this.nanos += Duration.ofSeconds(10).toNanos();
+		schedule().begin(true);
+		assertThat(this.asked).isOne();
 	}
 
 	@Test
 	void runsOneRoundAtATime() {
 		RetrySchedule waiting = refused();
 		beginRound(waiting);
-		waiting.scheduleRound(Duration.ZERO);
+		waiting.begin(false);
 		assertThat(this.asked).isZero();
 	}
 
@@ -216,17 +261,29 @@ class WaitingBetweenRoundsTests implements Clocks {
 		RetrySchedule waiting = refused();
 		waiting.end();
 		announceAll(0);
-		waiting.scheduleRound(Duration.ZERO);
+		waiting.begin(false);
 		assertThat(this.asked).isZero();
 	}
 
 	private void beginRound(RetrySchedule schedule) {
-		schedule.scheduleRound(Duration.ZERO);
+		schedule.begin(false);
 		this.asked = 0;
 	}
 
+	/**
+	 * Create the schedule of a caller that replaces the previous one.
+	 * @return the schedule
+	 */
+	private RetrySchedule schedule() {
+		RetrySchedule schedule = new RetrySchedule(this.quorum, this.announcements, new Random(1), KEYS,
+				(poll) -> this.asked++);
+		this.callers.firsts().forEach(this.callers::leave);
+		this.callers.enter(new Caller(KEYS, schedule));
+		return schedule;
+	}
+
 	private RetrySchedule waiting() {
-		RetrySchedule waiting = new RetrySchedule(this.quorum, this.announcements, KEYS, () -> this.asked++);
+		RetrySchedule waiting = schedule();
 		beginRound(waiting);
 		waiting.resetAnnouncements();
 		waiting.awaitTurn(LONG, List.of(), false);
@@ -266,7 +323,11 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	private void announce(int index, int ahead) {
-		this.nodes.get(index).listeners.forEach((listener) -> listener.accept(ahead));
+		this.nodes.get(index).listeners.forEach((listener) -> listener.accept(KEYS.get(0), ahead));
+	}
+
+	private void release(int index) {
+		this.nodes.get(index).releaseListeners.forEach(Runnable::run);
 	}
 
 	private Quorum quorum() {
@@ -291,11 +352,15 @@ class WaitingBetweenRoundsTests implements Clocks {
 		return 0;
 	}
 
+	private record Caller(List<String> keys, RetrySchedule retries) implements CallerQueues.Caller {
+
+	}
+
 	private static final class AnnouncingNode implements InvocationHandler {
 
-		private final List<IntConsumer> listeners = new ArrayList<>();
+		private final List<ObjIntConsumer<String>> listeners = new ArrayList<>();
 
-		private final List<String> recipients = new ArrayList<>();
+		private final List<Runnable> releaseListeners = new ArrayList<>();
 
 		private final List<Runnable> subscribed = new ArrayList<>();
 
@@ -305,13 +370,16 @@ class WaitingBetweenRoundsTests implements Clocks {
 		}
 
 		@Override
+		@SuppressWarnings("unchecked")
 		public @Nullable Object invoke(Object proxy, Method method, @Nullable Object[] arguments) {
 			if (method.getName().equals("subscribe")) {
-				this.recipients.add((String) arguments[1]);
-				this.subscribed.add((Runnable) arguments[2]);
-				this.listeners.add((IntConsumer) arguments[3]);
-				return (Timer.Cancellable) () -> {
-				};
+				this.subscribed.add((Runnable) arguments[1]);
+				this.listeners.add((ObjIntConsumer<String>) arguments[2]);
+				return null;
+			}
+			if (method.getName().equals("subscribeToReleases")) {
+				this.releaseListeners.add((Runnable) arguments[1]);
+				return (Timer.Cancellable) () -> this.releaseListeners.remove((Runnable) arguments[1]);
 			}
 			if (method.getName().equals("setAgreedTime")) {
 				return null;
