@@ -74,9 +74,9 @@ public class AcquireReleaseBenchmark {
 				times.computeIfAbsent(library, (absent) -> new ArrayList<>()).add(time);
 			}
 		}
-		double ours = ObservationOverhead.median(times.getOrDefault("redlock", List.of()));
+		double ours = Median.of(times.getOrDefault("redlock", List.of()));
 		times.forEach((library, all) -> System.out.printf("%-11s median %.3f ms, of %s; redlock is %.2f times that%n",
-				library, ObservationOverhead.median(all), all, ours / ObservationOverhead.median(all)));
+				library, Median.of(all), all, ours / Median.of(all)));
 	}
 
 	/**

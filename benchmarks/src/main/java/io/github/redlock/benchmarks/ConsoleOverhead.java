@@ -81,8 +81,8 @@ public final class ConsoleOverhead {
 			}
 			held.forEach(Lease::closeAsync);
 		}
-		double without = ObservationOverhead.median(closed);
-		double with = ObservationOverhead.median(open);
+		double without = Median.of(closed);
+		double with = Median.of(open);
 		System.out.printf("%d s each, alternating: %.1f us a call, with an open console %.1f us; added: %.1f %%%n",
 				seconds, without, with, 100 * (with / without - 1));
 	}

@@ -21,15 +21,15 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.EnumMap;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.github.redlock.RedLockClient;
@@ -38,13 +38,16 @@ import org.redisson.api.RLock;
 
 /**
  * Compares the hand-over of a contended lock. 64 threads in 4 JVMs repeatedly acquire one
- * key and hold it for a millisecond. Prints the hand-overs per second and the wait times.
+ * key and hold it for a millisecond. Prints the hand-overs per second, the wait times,
+ * and how long the lock is idle in between.
  */
 public final class HandOverComparison {
 
 	private static final int JVMS = 4;
 
 	private static final int THREADS = 16;
+
+	private static final int ROUND_TRIPS = 50;
 
 	private static final Duration START = Duration.ofSeconds(20);
 
@@ -88,7 +91,8 @@ public final class HandOverComparison {
 	}
 
 	private static List<Double> compare(String library, int seconds) throws Exception {
-		Map<Window, List<Long>> waits = new EnumMap<>(Window.class);
+		List<Hold> holds = new ArrayList<>();
+		List<Double> roundTrips = new ArrayList<>();
 		long begin = System.currentTimeMillis() + START.toMillis();
 		long length = TimeUnit.SECONDS.toMillis(seconds);
 		try (RedisMasters masters = RedisMasters.start(5)) {
@@ -101,37 +105,60 @@ public final class HandOverComparison {
 					.start());
 			}
 			for (Process worker : workers) {
-				read(worker, waits);
+				read(worker, holds, roundTrips);
 			}
 		}
-		List<Double> perSecond = new ArrayList<>();
-		waits.forEach((window, all) -> perSecond.add(print(library, window, all, seconds)));
+		holds.sort(Comparator.comparingLong(Hold::start));
+		List<Double> perSecond = Stream.of(Window.values())
+			.map((window) -> print(library, window, holds.stream().filter((hold) -> hold.window == window).toList(),
+					seconds))
+			.toList();
+		if (!roundTrips.isEmpty()) {
+			System.out.printf("      %-9s one round trip to acquire a free lock: %.2f ms%n", library,
+					Median.of(roundTrips));
+		}
 		return perSecond;
 	}
 
-	private static void read(Process worker, Map<Window, List<Long>> waits) throws IOException {
+	private static void read(Process worker, List<Hold> holds, List<Double> roundTrips) throws IOException {
 		try (BufferedReader output = new BufferedReader(new InputStreamReader(worker.getInputStream()))) {
-			output.lines().filter((line) -> line.startsWith("waits ")).forEach((line) -> {
-				String[] words = line.split(" ");
-				Arrays.stream(words[2].split(","))
-					.map(Long::valueOf)
-					.forEach(waits.computeIfAbsent(Window.valueOf(words[1]), (absent) -> new ArrayList<>())::add);
+			output.lines().map((line) -> line.split(" ")).forEach((words) -> {
+				if (words[0].equals("hold")) {
+					holds.add(Hold.parse(words));
+				}
+				else if (words[0].equals("round-trip")) {
+					roundTrips.add(millis(Long.parseLong(words[1])));
+				}
 			});
 		}
 	}
 
-	private static double print(String library, Window window, List<Long> waits, int seconds) {
-		long[] sorted = waits.stream().mapToLong(Long::longValue).sorted().toArray();
-		double perSecond = (double) sorted.length / seconds;
-		double median = sorted[sorted.length / 2] / 1000.0;
-		double longest = sorted[sorted.length - 1] / 1000.0;
+	private static double print(String library, Window window, List<Hold> holds, int seconds) {
+		List<Double> waits = holds.stream().map((hold) -> millis(hold.start - hold.requested)).toList();
+		double perSecond = (double) holds.size() / seconds;
+		double median = Median.of(waits);
+		double longest = Collections.max(waits);
 		System.out.printf("%-5s %-9s %8.1f hand-overs a second; wait: median %.1f ms, longest %.1f ms (%.1f times)%n",
 				window, library, perSecond, median, longest, longest / median);
+		System.out.printf("      %-9s median idle time: %.2f ms within a process, %.2f ms between two%n", library,
+				medianIdleTime(holds, true), medianIdleTime(holds, false));
 		return perSecond;
 	}
 
+	private static double medianIdleTime(List<Hold> holds, boolean sameProcess) {
+		List<Double> times = IntStream.range(1, holds.size())
+			.filter((i) -> (holds.get(i - 1).process == holds.get(i).process) == sameProcess)
+			.mapToObj((i) -> millis(holds.get(i).start - holds.get(i - 1).end))
+			.toList();
+		return times.isEmpty() ? Double.NaN : Median.of(times);
+	}
+
+	private static double millis(long nanos) {
+		return nanos / 1e6;
+	}
+
 	private static void work(String library, String nodes, long begin, long length) throws Exception {
-		Waits waits = new Waits(begin + length);
+		Holds holds = new Holds(begin + length);
 		long end = begin + 2 * length;
 		boolean ours = library.equals("redlock");
 		try (AutoCloseable peer = ours ? new RedLockPeer(nodes) : new RedissonPeer(nodes)) {
@@ -139,10 +166,10 @@ public final class HandOverComparison {
 				while (System.currentTimeMillis() < end) {
 					long start = System.nanoTime();
 					if (ours) {
-						turn(((RedLockPeer) peer).client(), start, waits);
+						turn(((RedLockPeer) peer).client(), start, holds);
 					}
 					else {
-						turn(((RedissonPeer) peer).lock(KEY), start, waits);
+						turn(((RedissonPeer) peer).lock(KEY), start, holds);
 					}
 				}
 			};
@@ -152,18 +179,31 @@ public final class HandOverComparison {
 			for (Thread thread : threads) {
 				thread.join();
 			}
+			if (peer instanceof RedLockPeer redLock) {
+				printRoundTrips(redLock.client());
+			}
 		}
-		waits.print();
+		holds.all.forEach(System.out::println);
 	}
 
-	private static void turn(RedLockClient client, long start, Waits waits) {
-		client.lock(KEY).lease(Duration.ofSeconds(10)).waitFor(Duration.ofSeconds(60)).run(() -> hold(start, waits));
+	// as rarely as a contending process asks the masters
+	private static void printRoundTrips(RedLockClient client) throws InterruptedException {
+		String key = KEY + ":" + ProcessHandle.current().pid();
+		for (int i = 0; i < ROUND_TRIPS; i++) {
+			Thread.sleep(ThreadLocalRandom.current().nextInt(100));
+			long start = System.nanoTime();
+			System.out.println("round-trip " + client.lock(key).call(() -> System.nanoTime() - start));
+		}
 	}
 
-	private static void turn(RLock lock, long start, Waits waits) {
+	private static void turn(RedLockClient client, long start, Holds holds) {
+		client.lock(KEY).lease(Duration.ofSeconds(10)).waitFor(Duration.ofSeconds(60)).run(() -> hold(start, holds));
+	}
+
+	private static void turn(RLock lock, long start, Holds holds) {
 		try {
 			if (lock.tryLock(60, 10, TimeUnit.SECONDS)) {
-				hold(start, waits);
+				hold(start, holds);
 				lock.unlock();
 			}
 		}
@@ -172,9 +212,10 @@ public final class HandOverComparison {
 		}
 	}
 
-	private static void hold(long start, Waits waits) {
-		waits.add(TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - start));
+	private static void hold(long requested, Holds holds) {
+		long start = System.nanoTime();
 		hold();
+		holds.add(requested, start, System.nanoTime());
 	}
 
 	private static void hold() {
@@ -192,32 +233,48 @@ public final class HandOverComparison {
 	}
 
 	/**
-	 * The wait times in microseconds.
+	 * One turn of a thread. The times are those of {@link System#nanoTime()}, which is
+	 * the same clock for all processes of a Linux machine.
+	 *
+	 * @param window the part of the measurement
+	 * @param process the ID of the process
+	 * @param requested when the thread requested the lock
+	 * @param start when it received the lock
+	 * @param end when it began to release the lock
 	 */
-	private static final class Waits {
+	private record Hold(Window window, long process, long requested, long start, long end) {
 
-		private final Queue<Long> first = new ConcurrentLinkedQueue<>();
+		static Hold parse(String[] words) {
+			return new Hold(Window.valueOf(words[1]), Long.parseLong(words[2]), Long.parseLong(words[3]),
+					Long.parseLong(words[4]), Long.parseLong(words[5]));
+		}
 
-		private final Queue<Long> next = new ConcurrentLinkedQueue<>();
+		@Override
+		public String toString() {
+			return "hold " + this.window + " " + this.process + " " + this.requested + " " + this.start + " "
+					+ this.end;
+		}
+
+	}
+
+	/**
+	 * The turns of all threads of this process.
+	 */
+	private static final class Holds {
+
+		private final Queue<Hold> all = new ConcurrentLinkedQueue<>();
+
+		private final long process = ProcessHandle.current().pid();
 
 		private final long beginOfNext;
 
-		private Waits(long beginOfNext) {
+		private Holds(long beginOfNext) {
 			this.beginOfNext = beginOfNext;
 		}
 
-		private void add(long wait) {
-			((System.currentTimeMillis() < this.beginOfNext) ? this.first : this.next).add(wait);
-		}
-
-		private void print() {
-			print(Window.FIRST, this.first);
-			print(Window.NEXT, this.next);
-		}
-
-		private static void print(Window window, Queue<Long> micros) {
-			System.out.println(
-					micros.stream().map(String::valueOf).collect(Collectors.joining(",", "waits " + window + " ", "")));
+		private void add(long requested, long start, long end) {
+			Window window = (System.currentTimeMillis() < this.beginOfNext) ? Window.FIRST : Window.NEXT;
+			this.all.add(new Hold(window, this.process, requested, start, end));
 		}
 
 	}

@@ -18,7 +18,6 @@ package io.github.redlock.benchmarks;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -85,8 +84,8 @@ public final class ObservationOverhead {
 		}
 		System.out.printf(
 				"%d calls a second, %d s each in slices of %d s: without %.1f us a call, with %.1f us; added: %.1f %%%n",
-				CALLS_PER_SECOND, seconds, SLICE_SECONDS, median(plain), median(observed),
-				100 * (median(observed) / median(plain) - 1));
+				CALLS_PER_SECOND, seconds, SLICE_SECONDS, Median.of(plain), Median.of(observed),
+				100 * (Median.of(observed) / Median.of(plain) - 1));
 	}
 
 	private static ConfigurableApplicationContext run(RedisMasters masters, Class<?> application) {
@@ -129,13 +128,6 @@ public final class ObservationOverhead {
 			nanos.add(System.nanoTime() - start);
 			calls.increment();
 		}
-	}
-
-	static double median(List<Double> values) {
-		List<Double> sorted = new ArrayList<>(values);
-		Collections.sort(sorted);
-		int size = sorted.size();
-		return (sorted.get((size - 1) / 2) + sorted.get(size / 2)) / 2;
 	}
 
 	@Configuration(proxyBeanMethods = false)

@@ -27,8 +27,8 @@ import java.util.List;
 record Throughput(double perSecond, double masterMicros) {
 
 	static Throughput median(List<Throughput> turns) {
-		return new Throughput(ObservationOverhead.median(turns.stream().map(Throughput::perSecond).toList()),
-				ObservationOverhead.median(turns.stream().map(Throughput::masterMicros).toList()));
+		return new Throughput(Median.of(turns.stream().map(Throughput::perSecond).toList()),
+				Median.of(turns.stream().map(Throughput::masterMicros).toList()));
 	}
 
 	@Override

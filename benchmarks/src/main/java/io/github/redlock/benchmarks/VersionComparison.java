@@ -80,7 +80,7 @@ public final class VersionComparison {
 	}
 
 	private static double median(List<Result> forks, ToDoubleFunction<Result> ratio) {
-		return ObservationOverhead.median(forks.stream().map(ratio::applyAsDouble).toList());
+		return Median.of(forks.stream().map(ratio::applyAsDouble).toList());
 	}
 
 	private static List<Result> compare(String earlierJar, String library, List<Integer> callers) throws Exception {
