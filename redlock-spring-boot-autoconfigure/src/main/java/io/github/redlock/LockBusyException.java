@@ -21,7 +21,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when a lock is still held elsewhere after the maximum wait time.
+ * Thrown when a lock is still held or reserved elsewhere after the maximum wait time.
  *
  * @since 0.1.0
  */

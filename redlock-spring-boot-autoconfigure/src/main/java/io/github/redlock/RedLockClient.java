@@ -144,8 +144,8 @@ public interface RedLockClient {
 		/**
 		 * Run a task while holding the lock.
 		 * @param task the task
-		 * @throws LockBusyException if the lock is still held elsewhere after the maximum
-		 * wait time
+		 * @throws LockBusyException if the lock is still held or reserved elsewhere after
+		 * the maximum wait time
 		 * @throws QuorumUnavailableException if too few masters answered
 		 * @throws LeaseLostException if the lease was lost before the task ended; added
 		 * as a suppressed exception if the task itself failed
@@ -160,8 +160,8 @@ public interface RedLockClient {
 		 * @param <T> the type of the result
 		 * @param task the task
 		 * @return the result of the task
-		 * @throws LockBusyException if the lock is still held elsewhere after the maximum
-		 * wait time
+		 * @throws LockBusyException if the lock is still held or reserved elsewhere after
+		 * the maximum wait time
 		 * @throws QuorumUnavailableException if too few masters answered
 		 * @throws LeaseLostException if the lease was lost before the task ended; added
 		 * as a suppressed exception if the task itself failed
@@ -191,8 +191,8 @@ public interface RedLockClient {
 		/**
 		 * Acquire the lock, and hold it until the lease is closed.
 		 * @return a valid lease
-		 * @throws LockBusyException if the lock is still held elsewhere after the maximum
-		 * wait time
+		 * @throws LockBusyException if the lock is still held or reserved elsewhere after
+		 * the maximum wait time
 		 * @throws QuorumUnavailableException if too few masters answered
 		 * @throws RedLockException if the calling thread was interrupted; its interrupt
 		 * flag stays set
@@ -200,9 +200,9 @@ public interface RedLockClient {
 		Lease acquire();
 
 		/**
-		 * Acquire the lock unless it is held elsewhere. Does not wait for the lock unless
-		 * {@link #waitFor(Duration)} was called.
-		 * @return a valid lease, or empty if the lock is held elsewhere
+		 * Acquire the lock unless it is held or reserved elsewhere. Does not wait for the
+		 * lock unless {@link #waitFor(Duration)} was called.
+		 * @return a valid lease, or empty if the lock is held or reserved elsewhere
 		 * @throws QuorumUnavailableException if too few masters answered
 		 * @throws RedLockException if the calling thread was interrupted; its interrupt
 		 * flag stays set

@@ -55,7 +55,7 @@ public sealed interface RedLockEvent {
 	}
 
 	/**
-	 * A lock was still held elsewhere after the maximum wait time.
+	 * A lock was still held or reserved elsewhere after the maximum wait time.
 	 *
 	 * @param keys the keys of the lock
 	 * @param holder the name of the instance that holds the lock, or {@code null} if it

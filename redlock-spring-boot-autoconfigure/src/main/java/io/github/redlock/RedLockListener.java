@@ -36,15 +36,15 @@ public interface RedLockListener {
 	}
 
 	/**
-	 * A lock was still held elsewhere after the maximum wait time.
+	 * A lock was still held or reserved elsewhere after the maximum wait time.
 	 * @param keys the keys of the lock
 	 */
 	default void busy(List<String> keys) {
 	}
 
 	/**
-	 * A lock was still held elsewhere after the maximum wait time. By default, calls
-	 * {@link #busy(List)}.
+	 * A lock was still held or reserved elsewhere after the maximum wait time. By
+	 * default, calls {@link #busy(List)}.
 	 * @param failure the exception for the caller, which names the holder
 	 */
 	default void busy(LockBusyException failure) {

@@ -140,8 +140,8 @@ public @interface RedLocked {
 	boolean renew() default true;
 
 	/**
-	 * What to do if the lock is still held elsewhere after the maximum wait time. The
-	 * default is to throw {@link LockBusyException}.
+	 * What to do if the lock is still held or reserved elsewhere after the maximum wait
+	 * time. The default is to throw {@link LockBusyException}.
 	 * @return the action for a busy lock
 	 */
 	WhenBusy whenBusy() default WhenBusy.THROW;

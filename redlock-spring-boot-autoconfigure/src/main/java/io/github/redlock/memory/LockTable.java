@@ -302,7 +302,7 @@ public final class LockTable {
 
 	/**
 	 * Notify the first two processes in the queue of a free key, since the first one may
-	 * have crashed. One with a reservation knows that the key was free before.
+	 * have crashed. Nobody is notified if the key was already free and reserved.
 	 * @param released whether the key was held until now
 	 * @param loser a process that has lost a split vote and is still waiting; then only
 	 * the first process is notified, unless it is this one

@@ -257,7 +257,7 @@ final class Acquisition implements CallerQueues.Caller {
 
 	private boolean mayWinSoon(Verdict verdict, Replies replies) {
 		if (replies.isReservedForBlockedProcess()) {
-			// that process may not wait either, and would have left by the second round
+			// if that process does not wait either, it leaves before the second round
 			return this.rounds == 1;
 		}
 		return verdict == Verdict.RESERVED || verdict == Verdict.MASTERS_UNSETTLED || verdict == Verdict.CLOCKS_DIFFER

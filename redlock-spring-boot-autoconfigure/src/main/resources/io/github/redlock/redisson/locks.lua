@@ -160,7 +160,7 @@ local function slow_path(time)
     return not admitted and recover(lease, member, prefix .. 'recovery', prefix .. 'blank') or nil
   end
 
-  -- Tells a process that a lock is free, and how many processes are ahead of it.
+  -- Notifies a process that a lock is free, and how many processes are ahead of it.
   local function announce(lock, process, ahead)
     call('publish', '{redlock}:process:' .. process, ahead .. ' ' .. lock)
   end

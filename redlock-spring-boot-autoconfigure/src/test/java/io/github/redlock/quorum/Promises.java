@@ -257,7 +257,7 @@ final class Promises {
 	}
 
 	/**
-	 * Record that a process has told a master that it no longer waits.
+	 * Record that a process has notified a master that it no longer waits.
 	 * @param request its last request
 	 * @param master the master
 	 */

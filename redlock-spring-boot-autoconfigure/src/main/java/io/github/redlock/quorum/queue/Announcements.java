@@ -26,7 +26,7 @@ import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.time.Timer;
 
 /**
- * Tells the first caller of a key when a master announces that the key is free. One
+ * Notifies the first caller of a key when a master announces that the key is free. One
  * subscription serves all keys of this process. Only keys with a foreign holder, which
  * announces nothing, need subscriptions of their own.
  */

@@ -28,16 +28,16 @@
  * processes in the queue, with their position. Each process has one channel for this
  * ({@link io.github.redlock.quorum.queue.Announcements}).
  * <li>{@link io.github.redlock.quorum.queue.RetrySchedule} begins the next round once a
- * majority is <b>ready</b>: has announced that this process is next, or has granted the
- * last round.
+ * majority is <b>ready</b>: each has announced that this process is next, or has granted
+ * the last round.
  * <li>Otherwise, the round begins after a <b>pause</b>: until the lease expires, and at
  * most a second. After an announcement, it is one node timeout for this process and for
  * each one ahead.
  * <li>A free lock is <b>reserved</b> for the first process, which may have crashed. The
  * reservation expires shortly after another process asks, and the first one loses its
  * place. Each further one has half the time.
- * <li>A first process that also needs a held key is <b>blocked</b>. Each of its requests
- * reserves its free keys until the next one is due, or it would starve.
+ * <li>A first process that also waits for another key is <b>blocked</b>. Each of its
+ * requests reserves its free keys until the next one is due, or it would starve.
  * <li>If callers have queued in the process, the lock passes from caller to caller. Their
  * fencing tokens come from a <b>token range</b> that the round has obtained. At the end
  * of this <b>batch</b> ({@link io.github.redlock.quorum.round.Grant}), the lock is
@@ -54,8 +54,8 @@
  * pause after it.
  * <li>Even after its wait time, a caller tries a few <b>extra rounds</b> until it knows a
  * holder. Otherwise, all contenders could fail although the lock is free.
- * <li>A <b>foreign holder</b>, such as Redisson, ignores the queue. A process that has
- * met one listens to all releases, and pauses before its requests to let it have a turn.
+ * <li>A <b>foreign holder</b>, such as Redisson, ignores the queue. A caller that waits
+ * for one listens to all releases. Later callers pause first, to let it have a turn.
  * </ul>
  */
 @NullMarked
