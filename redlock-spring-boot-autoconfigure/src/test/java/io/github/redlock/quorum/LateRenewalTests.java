@@ -27,13 +27,14 @@ import io.github.redlock.quorum.master.OutageLogger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for the warning that precedes the loss of a lease.
+ * Tests for renewals that fail: the warning, and the loss of the lease.
  */
 class LateRenewalTests {
 
@@ -81,6 +82,16 @@ class LateRenewalTests {
 		this.world.run(maxHold);
 		assertThat(lease.isValid()).isFalse();
 		assertThat(this.warnings).isEmpty();
+	}
+
+	@Test
+	void nextRenewalFindsTheLossEvenIfAMasterIsDown() {
+		this.world.addFastMasters();
+		Lease lease = acquire(PausedWorld.LEASE, null);
+		this.world.crashFastMaster();
+		this.world.process().breakLock("late");
+		this.world.run(PausedWorld.LEASE.dividedBy(3));
+		assertThat(lease.isLost()).isTrue();
 	}
 
 	private Lease acquire(Duration length, @Nullable Duration maxHold) {

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks all masters a yes-or-no question at the same time. The call is decided as soon as
- * a majority agrees, or no longer can. None of its futures fails.
+ * it is agreed or refused, and otherwise once all masters have answered or timed out.
+ * None of its futures fails.
  */
 public final class QuorumCall {
 
@@ -65,7 +66,7 @@ public final class QuorumCall {
 		if (isAgreed()) {
 			this.agreed.complete(this);
 		}
-		if (isAgreed() || yes() + this.pending.cardinality() < this.quorum.majority()) {
+		if (isAgreed() || isRefused() || this.pending.isEmpty()) {
 			this.decided.complete(this);
 		}
 		if (this.pending.isEmpty()) {

@@ -175,7 +175,7 @@ public final class Round {
 				master.confirm(this.request, token, answer);
 			}
 			else {
-				answer.accept(null);
+				answer.accept(false);
 			}
 		}).decided().thenAccept((call) -> confirmed(call.isAgreed()));
 	}
