@@ -159,8 +159,12 @@ final class HeldLease implements Lease {
 	// synchronized, so that no renewal extends a lease that was found to have expired
 	@Override
 	public synchronized Duration remaining() {
-		return (this.state != State.HELD) ? Duration.ZERO
-				: Durations.max(Duration.ZERO, this.grant.remainingAt(this.quorum.clocks().now()));
+		if (this.state != State.HELD) {
+			return Duration.ZERO;
+		}
+		Moment now = this.quorum.clocks().now();
+		Duration left = this.options.limitToMaxHold(this.grant.remainingAt(now), this.grant.start().until(now));
+		return Durations.max(Duration.ZERO, left);
 	}
 
 	@Override
@@ -183,12 +187,13 @@ final class HeldLease implements Lease {
 
 	@Override
 	public void holdBetween(Duration atLeast, Duration atMost) {
+		LockOptions.requireRequestedHold(atLeast, atMost);
 		synchronized (this) {
-			// the first call only validates; the age is read last, so it is not smaller
-			this.options = this.options.withHold(atLeast, atMost)
-				.withHold(heldByMonotonicClock().plus(atLeast), age().plus(atMost));
-			if (remaining().compareTo(atMost) > 0) {
-				trust(this.grant.withValidity(this.quorum.clocks().now(), atMost));
+			// the age is read last, so it is not smaller
+			LockOptions changed = this.options.withHold(heldByMonotonicClock().plus(atLeast), age().plus(atMost));
+			if (isValid()) {
+				this.options = changed;
+				trust(this.grant);
 			}
 		}
 		renew();
@@ -210,24 +215,11 @@ final class HeldLease implements Lease {
 	}
 
 	/**
-	 * Return how long the holder may trust a renewed lease, at most until
-	 * {@code maxHold}.
-	 * @return the validity from when it was asked for; not positive if nothing is left
-	 */
-	Duration validityAfterRenewal(Duration requested, Moment asked) {
-		Duration maxHold = this.options.maxHold();
-		// again, because the request was only limited by the monotonic clock
-		return this.quorum.settings()
-			.validityOf((maxHold != null) ? Durations.min(requested, maxHold.minus(this.grant.start().until(asked)))
-					: requested);
-	}
-
-	/**
 	 * Extend the validity after a renewal, unless it lasts longer or has ended.
 	 */
-	void extendValidity(Moment asked, Duration requested) {
+	void extendValidity(Moment asked, Duration validity) {
 		synchronized (this) {
-			Grant extended = this.grant.withValidity(asked, validityAfterRenewal(requested, asked));
+			Grant extended = this.grant.withValidity(asked, validity);
 			Moment now = this.quorum.clocks().now();
 			if (isValid() && extended.remainingAt(now).compareTo(this.grant.remainingAt(now)) > 0) {
 				trust(extended);

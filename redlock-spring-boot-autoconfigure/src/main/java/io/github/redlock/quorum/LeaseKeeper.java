@@ -119,12 +119,13 @@ final class LeaseKeeper {
 	CompletableFuture<Boolean> renew() {
 		Moment asked = this.quorum.clocks().now();
 		LockRequest request = this.round.request().withLease(leaseToRequest());
-		if (this.stopped || this.lease.validityAfterRenewal(request.lease(), asked).compareTo(Duration.ZERO) <= 0) {
+		Duration validity = this.quorum.settings().validityOf(request.lease());
+		if (this.stopped || validity.compareTo(Duration.ZERO) <= 0) {
 			return CompletableFuture.completedFuture(false);
 		}
 		QuorumCall call = extend(request);
 		// late confirmations count, too: the validity starts with the request
-		call.agreed().thenRun(() -> this.lease.extendValidity(asked, request.lease()));
+		call.agreed().thenRun(() -> this.lease.extendValidity(asked, validity));
 		call.agreed().thenAcceptBoth(call.allAnswered(), (agreed, all) -> call.refusals().forEach(this::repair));
 		return call.decided().thenApply((decided) -> {
 			this.lease.recordRenewal(call.isAgreed());
@@ -224,8 +225,8 @@ final class LeaseKeeper {
 	 * return the same future.
 	 * @param valid whether the lease was still valid when it was closed
 	 * @param minimum for how long the masters must still keep the lock
-	 * @return a future that completes once a majority has confirmed or can no longer do
-	 * so, and immediately if the masters keep the lock
+	 * @return a future that completes once a majority has confirmed or all masters have
+	 * answered, and immediately if the masters keep the lock
 	 */
 	CompletableFuture<Void> release(boolean valid, Duration minimum) {
 		if (this.released != null) {

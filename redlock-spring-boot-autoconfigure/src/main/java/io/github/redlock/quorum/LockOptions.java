@@ -49,17 +49,7 @@ public record LockOptions(Duration lease, Duration waitFor, boolean renew, Durat
 	public LockOptions {
 		requireValidity("lease", lease);
 		notNegative("waitFor", waitFor);
-		notNegative("atLeast", atLeast);
-		if (atLeast.compareTo(MAX_AT_LEAST) > 0) {
-			throw new IllegalArgumentException("'atLeast' of " + atLeast + " is longer than a year");
-		}
-		if (maxHold != null) {
-			requireValidity("maxHold", maxHold);
-			if (maxHold.compareTo(atLeast) < 0) {
-				throw new IllegalArgumentException(
-						"'maxHold' of %s is shorter than 'atLeast' of %s".formatted(maxHold, atLeast));
-			}
-		}
+		requireConsistentHold(atLeast, maxHold);
 	}
 
 	/**
@@ -82,14 +72,15 @@ public record LockOptions(Duration lease, Duration waitFor, boolean renew, Durat
 	}
 
 	public LockOptions withAtLeast(Duration atLeast) {
-		return new LockOptions(this.lease, this.waitFor, this.renew, atLeast, this.maxHold, this.name);
+		requireRequestedHold(atLeast, this.maxHold);
+		return withHold(atLeast, this.maxHold);
 	}
 
 	public LockOptions withMaxHold(@Nullable Duration maxHold) {
-		return new LockOptions(this.lease, this.waitFor, this.renew, this.atLeast, maxHold, this.name);
+		return withHold(this.atLeast, maxHold);
 	}
 
-	LockOptions withHold(Duration atLeast, Duration maxHold) {
+	LockOptions withHold(Duration atLeast, @Nullable Duration maxHold) {
 		return new LockOptions(this.lease, this.waitFor, this.renew, atLeast, maxHold, this.name);
 	}
 
@@ -104,6 +95,25 @@ public record LockOptions(Duration lease, Duration waitFor, boolean renew, Durat
 							+ "shorten it, or raise the property 'redlock.max-lease' in all applications");
 		}
 		return this;
+	}
+
+	// not in the constructor: a lease adds the time for which it has been held
+	static void requireRequestedHold(Duration atLeast, @Nullable Duration maxHold) {
+		if (atLeast.compareTo(MAX_AT_LEAST) > 0) {
+			throw new IllegalArgumentException("'atLeast' of " + atLeast + " is longer than a year");
+		}
+		requireConsistentHold(atLeast, maxHold);
+	}
+
+	private static void requireConsistentHold(Duration atLeast, @Nullable Duration maxHold) {
+		notNegative("atLeast", atLeast);
+		if (maxHold != null) {
+			requireValidity("maxHold", maxHold);
+			if (maxHold.compareTo(atLeast) < 0) {
+				throw new IllegalArgumentException(
+						"'maxHold' of %s is shorter than 'atLeast' of %s".formatted(maxHold, atLeast));
+			}
+		}
 	}
 
 	private static void requireValidity(String name, Duration value) {
@@ -128,8 +138,11 @@ public record LockOptions(Duration lease, Duration waitFor, boolean renew, Durat
 	 * more than what is left of {@code maxHold}; not positive if nothing is left
 	 */
 	Duration leaseAfter(Duration held) {
-		Duration longer = Durations.max(this.lease, this.atLeast.minus(held));
-		return (this.maxHold != null) ? Durations.min(longer, this.maxHold.minus(held)) : longer;
+		return limitToMaxHold(Durations.max(this.lease, this.atLeast.minus(held)), held);
+	}
+
+	Duration limitToMaxHold(Duration time, Duration held) {
+		return (this.maxHold != null) ? Durations.min(time, this.maxHold.minus(held)) : time;
 	}
 
 }

@@ -120,6 +120,38 @@ class AtLeastTests {
 	}
 
 	@Test
+	void raisedMaximumAppliesEvenIfItIsNotConfirmed() {
+		Lease lease = this.client.lock("a").acquire();
+		lease.holdBetween(Duration.ZERO, SOON);
+		this.world.loseRenewals(true);
+		assertThatExceptionOfType(QuorumUnavailableException.class)
+			.isThrownBy(() -> lease.holdBetween(Duration.ZERO, Duration.ofHours(1)));
+		this.world.run(SOON.multipliedBy(2));
+		assertThat(lease.isValid()).isTrue();
+	}
+
+	@Test
+	void raisedMaximumDoesNotReviveALease() {
+		Lease lease = this.client.lock("a").acquire();
+		lease.holdBetween(Duration.ZERO, SOON);
+		this.world.setWallClockForward(SOON);
+		assertThatExceptionOfType(LeaseLostException.class)
+			.isThrownBy(() -> lease.holdBetween(Duration.ZERO, Duration.ofHours(1)));
+		assertThat(lease.isValid()).isFalse();
+	}
+
+	@Test
+	void limitOfAYearExcludesTheTimeAlreadyHeld() {
+		Lease lease = this.client.lock("a").acquire();
+		Duration year = LockOptions.MAX_AT_LEAST;
+		this.world.run(SOON);
+		lease.holdBetween(year, year.multipliedBy(2));
+		assertThatExceptionOfType(IllegalArgumentException.class)
+			.isThrownBy(() -> lease.holdBetween(year.plus(SOON), year.multipliedBy(2)))
+			.withMessageContaining("longer than a year");
+	}
+
+	@Test
 	void doesNotRestoreALockThatAnOperatorHasBroken() {
 		this.client.lock("a").atLeast(PausedWorld.LEASE.multipliedBy(100)).acquire().close();
 		this.locks.breakLock("a");
