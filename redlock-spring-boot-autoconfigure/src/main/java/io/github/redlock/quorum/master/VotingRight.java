@@ -49,7 +49,7 @@ public final class VotingRight {
 	/** The server whose clock is observed. */
 	private String server = "";
 
-	/** The reply that has caused the scheduled quarantine. */
+	/** The latest reply that calls for the scheduled quarantine. */
 	private @Nullable NewMaster scheduledQuarantine;
 
 	private Runnable onClockStep = () -> {
@@ -126,10 +126,10 @@ public final class VotingRight {
 	 * then.
 	 */
 	public void quarantineAfter(Duration delay, NewMaster reply) {
-		if (this.scheduledQuarantine == null) {
-			this.scheduledQuarantine = reply;
+		if (this.scheduledQuarantine == null || delay.isZero()) {
 			this.timer.schedule(() -> quarantineIfScheduled(Master.IGNORED), delay);
 		}
+		this.scheduledQuarantine = reply;
 	}
 
 	/**

@@ -146,6 +146,17 @@ class MasterAdmissionTests {
 		assertCalls("quarantine", "quarantine", "quarantine");
 	}
 
+	@Test
+	void objectsAtOnceIfAMasterLosesItsDataRightAfterItsAdmission() {
+		reportData(0);
+		settle(SHORT, new Granted(1), SETTLED, new Granted(1));
+		this.scheduled.clear();
+		reportData(1);
+		settle(SHORT, new Granted(1), new NewMaster(2, SHORT), new Granted(1));
+		this.scheduled.forEach(Runnable::run);
+		assertCalls(null, "quarantine", null);
+	}
+
 	private void reportData(int master) {
 		this.masters.get(master).acquired.complete(new Granted(1));
 		RecordingMaster.inspect(this.quorum, master);
