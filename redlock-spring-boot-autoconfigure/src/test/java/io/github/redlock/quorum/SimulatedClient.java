@@ -33,7 +33,7 @@ import io.github.redlock.quorum.round.QuorumSettings;
 import io.github.redlock.quorum.round.RoundLimiter;
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
-import io.github.redlock.quorum.time.Moment;
+import io.github.redlock.quorum.time.SteadyClocks;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
@@ -93,6 +93,8 @@ final class SimulatedClient implements Clocks, Timer {
 	 */
 	private long ahead;
 
+	private boolean wallClockReadLast;
+
 	private boolean runs;
 
 	private int running;
@@ -103,10 +105,7 @@ final class SimulatedClient implements Clocks, Timer {
 		this.simulation = simulation;
 		this.masters = masters;
 		this.bug = bug;
-		// with this drift, a suspension as long as a crash looks like a step of the
-		// masters
-		boolean maySleep = (simulation.setting() != Simulation.Setting.MIXED);
-		this.sleeps = (world.chance(0.3) && maySleep) || bug == PlantedBug.MONOTONIC_CLOCK_ONLY;
+		this.sleeps = world.chance(0.3) || bug == PlantedBug.MONOTONIC_CLOCK_ONLY;
 		this.rate = 1 + world.between(-4_000_000, 4_000_000) / 1e9;
 		this.wallOffsetMicros = world.between(-3_000_000, 3_000_000);
 		this.distance = simulation.habits().distance();
@@ -117,7 +116,9 @@ final class SimulatedClient implements Clocks, Timer {
 		Quorum right = Quorum.of(this.nodes, Simulation.SETTINGS, this, new EventLoop(Runnable::run, this),
 				QuorumObserver.NONE);
 		this.limiter = right.limiter();
-		Quorum quorum = new Quorum(right.masters(), majority(bug), right.settings(), right.clocks(), right.loop(),
+		SteadyClocks clocks = (bug == PlantedBug.NO_VALIDITY_CHECK) ? new SteadyClocks(new StoppedClocks(0, 0))
+				: right.clocks();
+		Quorum quorum = new Quorum(right.masters(), majority(bug), right.settings(), clocks, right.loop(),
 				right.limiter(), right.acquisitionLogger(), right.renewalLogger(), right.releaseLogger());
 		this.locks = new QuorumLocks(quorum, new Random(world.random.nextLong()), Runnable::run, List.of(listener()),
 				QuorumObserver.NONE);
@@ -177,7 +178,11 @@ final class SimulatedClient implements Clocks, Timer {
 
 	@Override
 	public long nanoTime() {
-		if (this.runs && this.pauseAtReading > 0) {
+		// only the wall clock shows a suspension, so one right after its reading could
+		// follow the last check of a lease; it begins at the next reading instead
+		boolean unnoticeable = this.sleeps && this.wallClockReadLast;
+		this.wallClockReadLast = false;
+		if (this.runs && this.pauseAtReading > 0 && !unnoticeable) {
 			this.pauseAtReading--;
 			if (this.pauseAtReading == 0) {
 				this.ahead = randomPause();
@@ -187,11 +192,6 @@ final class SimulatedClient implements Clocks, Timer {
 		return monotonic();
 	}
 
-	@Override
-	public Moment now() {
-		return (this.bug == PlantedBug.NO_VALIDITY_CHECK) ? new Moment(0, 0) : Clocks.super.now();
-	}
-
 	private long monotonic() {
 		long sleeping = (this.sleeps && this.paused) ? trueTime() - this.pausedSince : 0;
 		return (long) ((trueTime() - this.sleptNanos - sleeping) * this.rate);
@@ -199,6 +199,7 @@ final class SimulatedClient implements Clocks, Timer {
 
 	@Override
 	public long wallMicros() {
+		this.wallClockReadLast = true;
 		if (this.bug == PlantedBug.MONOTONIC_CLOCK_ONLY) {
 			return 0;
 		}
@@ -424,6 +425,10 @@ final class SimulatedClient implements Clocks, Timer {
 		if (this.simulation.isRunning()) {
 			after(this.simulation.habits().rest(), this::work);
 		}
+	}
+
+	private record StoppedClocks(long nanoTime, long wallMicros) implements Clocks {
+
 	}
 
 	private record Pause(long start, long end) {

@@ -37,7 +37,6 @@ import io.github.redlock.quorum.master.MasterStatus.Condition;
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Futures;
-import io.github.redlock.quorum.time.Moment;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
@@ -84,9 +83,10 @@ public final class Master implements MasterChannel.Listener {
 
 	private final VotingRight votingRight;
 
-	private int misses;
+	private long misses;
 
-	private @Nullable Moment silentSince;
+	/** When the first of these misses was noticed, by the monotonic clock. */
+	private long silentSince;
 
 	private @Nullable String lastFailure;
 
@@ -293,7 +293,7 @@ public final class Master implements MasterChannel.Listener {
 
 	@Override
 	public void missed() {
-		this.silentSince = (this.silentSince != null) ? this.silentSince : this.clocks.now();
+		this.silentSince = (this.misses > 0) ? this.silentSince : this.clocks.nanoTime();
 		boolean tolerated = ++this.misses < MISSES_TO_SUSPEND || silence().compareTo(TOLERATED_SILENCE) < 0;
 		if (!tolerated && !this.suspended && !this.closed) {
 			this.suspended = true;
@@ -304,7 +304,6 @@ public final class Master implements MasterChannel.Listener {
 
 	private void answered() {
 		this.misses = 0;
-		this.silentSince = null;
 		this.lastFailure = null;
 		if (this.suspended) {
 			this.suspended = false;
@@ -321,7 +320,7 @@ public final class Master implements MasterChannel.Listener {
 	}
 
 	private Duration silence() {
-		return (this.silentSince != null) ? this.silentSince.until(this.clocks.now()) : Duration.ZERO;
+		return (this.misses > 0) ? Duration.ofNanos(this.clocks.nanoTime() - this.silentSince) : Duration.ZERO;
 	}
 
 	private String suspensionReason() {

@@ -60,7 +60,7 @@ public record MicrosRange(long min, long max) {
 	 * Return the part of this range within another one.
 	 * @return the common part, or the closest bound of the other range if there is none
 	 */
-	MicrosRange clampTo(MicrosRange other) {
+	public MicrosRange clampTo(MicrosRange other) {
 		return new MicrosRange(other.clamp(this.min), other.clamp(this.max));
 	}
 
@@ -72,7 +72,7 @@ public record MicrosRange(long min, long max) {
 		return Math.max(Math.abs(this.min), Math.abs(this.max));
 	}
 
-	long middle() {
+	public long middle() {
 		return this.min + (this.max - this.min) / 2;
 	}
 

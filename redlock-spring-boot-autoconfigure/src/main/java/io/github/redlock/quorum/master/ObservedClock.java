@@ -34,9 +34,6 @@ public final class ObservedClock {
 	/** The maximum drift between two clocks: 1 %. */
 	private static final int DRIFT_DIVISOR = 100;
 
-	/** The drift of clocks while this machine is suspended: 10 ppm. */
-	private static final int SUSPENDED_DRIFT_DIVISOR = 100_000;
-
 	/** A smaller step does not matter: the validity of a lease allows for it. */
 	private static final long TOLERATED_MICROS = 2_000;
 
@@ -152,8 +149,12 @@ public final class ObservedClock {
 	 */
 	public MicrosRange shift() {
 		long drift = (this.lastSent != null) ? drift(this.acceptedAt, this.lastSent) : 0;
-		MicrosRange shift = this.observed.minus(this.accepted);
-		return shift.widen(drift + shift.magnitude() / SUSPENDED_DRIFT_DIVISOR);
+		return withDrift(this.observed.minus(this.accepted)).widen(drift);
+	}
+
+	// clocks drift apart during a suspension, too: each by half of the maximum
+	private static MicrosRange withDrift(MicrosRange suspension) {
+		return suspension.widen(suspension.magnitude() / DRIFT_DIVISOR / 2);
 	}
 
 	/**
@@ -164,7 +165,7 @@ public final class ObservedClock {
 	 */
 	public boolean isExplainedBy(MicrosRange suspension) {
 		return shift().widen(TOLERATED_MICROS).overlaps(suspension)
-				&& this.distance <= suspension.magnitude() + TOLERATED_DISTANCE_MICROS;
+				&& this.distance <= withDrift(suspension).magnitude() + TOLERATED_DISTANCE_MICROS;
 	}
 
 	/**
@@ -194,7 +195,7 @@ public final class ObservedClock {
 		if (this.lastSent != null) {
 			// replies during the suspension are less accurate
 			this.offset = this.observed
-				.clampTo(this.accepted.plus(suspension).widen(drift(this.acceptedAt, this.lastSent)));
+				.clampTo(this.accepted.plus(withDrift(suspension)).widen(drift(this.acceptedAt, this.lastSent)));
 		}
 		accept();
 	}
@@ -205,9 +206,10 @@ public final class ObservedClock {
 	 * @param suspension for how long it stood still
 	 */
 	public void advance(MicrosRange suspension) {
-		this.offset = this.offset.plus(suspension);
-		this.observed = this.observed.plus(suspension);
-		this.accepted = this.accepted.plus(suspension);
+		MicrosRange shift = withDrift(suspension);
+		this.offset = this.offset.plus(shift);
+		this.observed = this.observed.plus(shift);
+		this.accepted = this.accepted.plus(shift);
 	}
 
 	/**

@@ -23,7 +23,6 @@ import java.util.HashSet;
 import java.util.Set;
 
 import io.github.redlock.quorum.time.Clocks;
-import io.github.redlock.quorum.time.Moment;
 
 /**
  * Logs when something fails, and when it works again. In between, each kind of failure is
@@ -47,9 +46,10 @@ public final class OutageLogger {
 	/** The kinds of failures in the current outage. */
 	private final Set<String> warned = new HashSet<>();
 
-	private Moment firstFailure = new Moment(0, 0);
+	// by the monotonic clock
+	private long firstFailure;
 
-	private Moment lastFailure = this.firstFailure;
+	private long lastFailure;
 
 	/**
 	 * Create a logger.
@@ -69,7 +69,7 @@ public final class OutageLogger {
 	 * @param kind the kind of failure, the same for messages that differ in details only
 	 */
 	public void failed(String kind, String message) {
-		this.lastFailure = this.clocks.now();
+		this.lastFailure = this.clocks.nanoTime();
 		this.firstFailure = this.warned.isEmpty() ? this.lastFailure : this.firstFailure;
 		logger.log(this.warned.add(kind) ? Level.WARNING : Level.DEBUG,
 				() -> message + ". Further failures are logged at DEBUG until " + this.until);
@@ -78,7 +78,7 @@ public final class OutageLogger {
 	public void succeeded() {
 		if (isQuiet()) {
 			this.warned.clear();
-			long millis = this.firstFailure.until(this.clocks.now()).toMillis();
+			long millis = Duration.ofNanos(this.clocks.nanoTime() - this.firstFailure).toMillis();
 			logger.log(this.level, this.recovered + ", " + millis + " ms after the first failure");
 		}
 	}
@@ -87,7 +87,7 @@ public final class OutageLogger {
 	 * Return whether there is an outage that a success would end now.
 	 */
 	boolean isQuiet() {
-		return !this.warned.isEmpty() && this.lastFailure.until(this.clocks.now()).compareTo(QUIET) >= 0;
+		return !this.warned.isEmpty() && this.clocks.nanoTime() - this.lastFailure >= QUIET.toNanos();
 	}
 
 }

@@ -16,8 +16,9 @@
 
 package io.github.redlock.quorum.round;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.Unknown;
@@ -39,12 +40,9 @@ final class ClockComparison {
 	/** A shorter pause does not matter, since masters keep locks for longer. */
 	private static final long ACCURACY_MICROS = 10_000;
 
-	/** The own clock is read again after a longer pause between two readings. */
-	private static final long MAX_PAUSE_NANOS = 1_000_000;
-
 	private final Quorum quorum;
 
-	/** The wall clock of this process. */
+	/** The time that this process has counted, mostly by its wall clock. */
 	private final ObservedClock own = new ObservedClock();
 
 	ClockComparison(Quorum quorum) {
@@ -58,21 +56,13 @@ final class ClockComparison {
 	 * @return when the masters are asked
 	 */
 	Moment begin() {
-		readOwn();
-		return this.quorum.clocks().now();
+		return readOwn();
 	}
 
-	private void readOwn() {
-		long before;
-		long time;
-		long after;
-		do {
-			before = this.quorum.clocks().nanoTime();
-			time = this.quorum.clocks().wallMicros();
-			after = this.quorum.clocks().nanoTime();
-		}
-		while (after - before > MAX_PAUSE_NANOS);
-		this.own.replied(before, after, time);
+	private Moment readOwn() {
+		Moment now = this.quorum.clocks().now();
+		this.own.replied(now.nanos(), now.nanos(), TimeUnit.NANOSECONDS.toMicros(now.steadyNanos()));
+		return now;
 	}
 
 	/**
@@ -112,9 +102,10 @@ final class ClockComparison {
 	 * masters were set.
 	 */
 	private void ageLeases(MicrosRange suspension) {
-		long uncounted = suspension.min() - Math.max(0, this.own.shift().max());
+		long uncounted = suspension.middle() - this.own.shift().middle();
 		if (uncounted > ACCURACY_MICROS) {
 			this.quorum.clocks().advance(uncounted);
+			readOwn();
 		}
 	}
 
@@ -146,36 +137,16 @@ final class ClockComparison {
 	 */
 	private MicrosRange suspension(List<ObservedClock> clocks) {
 		List<MicrosRange> shifts = clocks.stream().map(ObservedClock::shift).toList();
-		long common = commonShift(shifts, this.own.shift());
-		if (common == 0) {
-			return MicrosRange.ZERO;
-		}
-		List<MicrosRange> agreeing = shifts.stream().filter((shift) -> shift.contains(common)).toList();
-		return new MicrosRange(agreeing.stream().mapToLong(MicrosRange::min).max().orElseThrow(),
-				agreeing.stream().mapToLong(MicrosRange::max).min().orElseThrow());
+		long common = Stream.concat(shifts.stream(), Stream.of(this.own.shift()))
+			.map(MicrosRange::min)
+			.reduce(0L, (best, next) -> (votes(shifts, next) > votes(shifts, best)) ? next : best);
+		return (common == 0) ? MicrosRange.ZERO
+				: shifts.stream().filter((shift) -> shift.contains(common)).reduce(MicrosRange::clampTo).orElseThrow();
 	}
 
-	private static long commonShift(List<MicrosRange> masters, MicrosRange own) {
-		long common = 0;
-		int most = votes(masters, own, 0);
-		List<MicrosRange> clocks = new ArrayList<>(masters);
-		clocks.add(own);
-		for (MicrosRange clock : clocks) {
-			int votes = votes(masters, own, clock.min());
-			if (votes > most) {
-				most = votes;
-				common = clock.min();
-			}
-		}
-		return common;
-	}
-
-	private static int votes(List<MicrosRange> masters, MicrosRange own, long shift) {
-		int votes = own.contains(shift) ? 1 : 0;
-		for (MicrosRange master : masters) {
-			votes += master.contains(shift) ? 2 : 0;
-		}
-		return votes;
+	private long votes(List<MicrosRange> masters, long shift) {
+		long tieBreak = this.own.shift().contains(shift) ? 1 : 0;
+		return 2 * masters.stream().filter((master) -> master.contains(shift)).count() + tieBreak;
 	}
 
 }

@@ -61,26 +61,21 @@ public final class MasterWatch {
 	 */
 	public void begin() {
 		this.quorum.masters().forEach((master) -> master.votingRight().setOnClockStep(() -> pollAfter(Duration.ZERO)));
-		this.quorum.loop().schedule(this::pollPeriodically, Duration.ZERO);
-		this.quorum.loop().schedule(this::maintainPeriodically, MAINTENANCE_INTERVAL);
+		repeat(this::poll, Duration.ZERO, INTERVAL);
+		repeat(() -> this.quorum.masters().forEach(Master::maintain), MAINTENANCE_INTERVAL, MAINTENANCE_INTERVAL);
 	}
 
 	public void close() {
 		this.closed = true;
 	}
 
-	private void pollPeriodically() {
-		if (!this.closed) {
-			this.quorum.loop().schedule(this::pollPeriodically, INTERVAL);
-			poll();
-		}
-	}
-
-	private void maintainPeriodically() {
-		if (!this.closed) {
-			this.quorum.loop().schedule(this::maintainPeriodically, MAINTENANCE_INTERVAL);
-			this.quorum.masters().forEach(Master::maintain);
-		}
+	private void repeat(Runnable task, Duration delay, Duration interval) {
+		this.quorum.loop().schedule(() -> {
+			if (!this.closed) {
+				repeat(task, interval, interval);
+				task.run();
+			}
+		}, delay);
 	}
 
 	private void pollAfter(Duration delay) {

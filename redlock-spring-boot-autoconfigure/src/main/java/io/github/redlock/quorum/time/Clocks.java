@@ -40,10 +40,6 @@ public interface Clocks {
 	 */
 	long wallMicros();
 
-	default Moment now() {
-		return new Moment(nanoTime(), wallMicros());
-	}
-
 	static Clocks system() {
 		return new Clocks() {
 

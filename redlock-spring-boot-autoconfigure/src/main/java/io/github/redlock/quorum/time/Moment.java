@@ -17,23 +17,17 @@
 package io.github.redlock.quorum.time;
 
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 
 /**
- * A point in time, read from both {@link Clocks}.
+ * A point in time, read from {@link SteadyClocks}.
  *
  * @param nanos the monotonic clock, in nanoseconds
- * @param wallMicros the wall clock, in microseconds since an arbitrary origin
+ * @param steadyNanos the same, plus the time that the monotonic clock has skipped
  */
-public record Moment(long nanos, long wallMicros) {
+public record Moment(long nanos, long steadyNanos) {
 
-	/**
-	 * Return the time from this moment to a later one. If the clocks disagree, the longer
-	 * time counts.
-	 */
 	public Duration until(Moment later) {
-		return Duration.ofNanos(
-				Math.max(later.nanos - this.nanos, TimeUnit.MICROSECONDS.toNanos(later.wallMicros - this.wallMicros)));
+		return Duration.ofNanos(later.steadyNanos - this.steadyNanos);
 	}
 
 }

@@ -17,36 +17,27 @@
 package io.github.redlock.quorum.time;
 
 /**
- * Clocks whose {@link #now()} never goes back: if the wall clock is set back, its reading
- * continues with the monotonic clock. What has expired by one reading has therefore
- * expired by all later ones. Thread-safe.
+ * Measures elapsed time by whichever clock of this process shows more. It follows the
+ * monotonic clock, and adds the time that this clock has skipped: each gain of the wall
+ * clock, as after a suspension. What has expired by one reading has therefore expired by
+ * all later ones, even if the wall clock is set back. Thread-safe.
  */
 public final class SteadyClocks implements Clocks {
 
 	/** Some wall clocks advance only in steps of up to 16 ms. */
-	private static final long MAX_LAG_MICROS = 20_000;
+	private static final long MAX_LAG_NANOS = 20_000_000;
 
 	private final Clocks clocks;
 
-	/** The time of the last reading. Guarded by this. */
-	private long micros;
+	/** The wall clock less the monotonic clock, in nanoseconds. Guarded by this. */
+	private long offset;
 
-	/** Converts the wall clock to that time, unless it was set back. Guarded by this. */
-	private long wallOffset;
-
-	/** The last reading of the monotonic clock. Guarded by this. */
-	private long lastNanos;
-
-	/**
-	 * The time at that moment. This process may have been paused before it read the wall
-	 * clock. Guarded by this.
-	 */
-	private long microsAtLastNanos;
+	/** The time that the monotonic clock has skipped, in nanoseconds. Guarded by this. */
+	private long skipped;
 
 	public SteadyClocks(Clocks clocks) {
 		this.clocks = clocks;
-		this.lastNanos = clocks.nanoTime();
-		this.wallOffset = -clocks.wallMicros();
+		this.offset = clocks.wallMicros() * 1000 - clocks.nanoTime();
 	}
 
 	@Override
@@ -67,22 +58,24 @@ public final class SteadyClocks implements Clocks {
 	 * paused.
 	 */
 	public synchronized void advance(long micros) {
-		this.micros += micros;
-		this.wallOffset += micros;
+		this.skipped += micros * 1000;
 	}
 
-	@Override
 	public synchronized Moment now() {
-		Moment now = this.clocks.now();
-		// rounding the difference would lose up to a microsecond with each reading
-		long elapsed = Math.floorDiv(now.nanos(), 1000) - Math.floorDiv(this.lastNanos, 1000);
-		this.lastNanos = now.nanos();
-		this.microsAtLastNanos = Math.max(this.micros, this.microsAtLastNanos + elapsed);
-		if (this.microsAtLastNanos - (now.wallMicros() + this.wallOffset) > MAX_LAG_MICROS) {
-			this.wallOffset = this.microsAtLastNanos - now.wallMicros();
+		// the two readings bound the offset, even if this process pauses in between
+		long before = nanoTime();
+		long wall = wallMicros() * 1000;
+		long after = nanoTime();
+		long gain = wall - after - this.offset;
+		if (gain > 0) {
+			this.skipped += gain;
+			this.offset += gain;
 		}
-		this.micros = Math.max(this.microsAtLastNanos, now.wallMicros() + this.wallOffset);
-		return new Moment(now.nanos(), this.micros);
+		else if (wall - before - this.offset < -MAX_LAG_NANOS) {
+			// it was set back, which must not hide the next suspension
+			this.offset = wall - after;
+		}
+		return new Moment(after, after + this.skipped);
 	}
 
 }

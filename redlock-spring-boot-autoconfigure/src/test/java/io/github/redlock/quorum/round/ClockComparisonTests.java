@@ -55,13 +55,13 @@ class ClockComparisonTests implements Clocks {
 	/** Why masters do not answer. */
 	private Condition others = Condition.HUNG;
 
-	private long suspendedSeconds;
-
-	private long suspendedMillis;
+	private long suspendedMicros;
 
 	private long secondsAhead;
 
 	private long millisBehind;
+
+	private long wallTickMicros;
 
 	@BeforeEach
 	void know() {
@@ -109,7 +109,7 @@ class ClockComparisonTests implements Clocks {
 
 	@Test
 	void quarantinesNoMasterIfThisMachineWasSuspended() {
-		this.suspendedSeconds = 600;
+		suspend(Duration.ofSeconds(600));
 		assertThat(compare(0, 1, 2)).isEmpty();
 		assertThat(this.quorum.masters()).noneMatch((master) -> master.votingRight().clock().hasStepped());
 	}
@@ -124,7 +124,7 @@ class ClockComparisonTests implements Clocks {
 		for (int i = 0; i < 3; i++) {
 			compareFromAfar();
 		}
-		this.suspendedMillis = pauseMillis;
+		suspend(Duration.ofMillis(pauseMillis));
 		this.millisBehind = pauseMillis;
 		for (int i = 0; i < 3; i++) {
 			assertThat(compareFromAfar()).isEmpty();
@@ -149,7 +149,7 @@ class ClockComparisonTests implements Clocks {
 	void quarantinesNoMasterIfThisMachineWasPausedForAMoment() {
 		pass(450);
 		ask(0, 1, 2);
-		this.suspendedMillis = 4;
+		suspend(Duration.ofMillis(4));
 		assertThat(compare(0, 1, 2)).isEmpty();
 		assertThat(this.quorum.masters()).noneMatch((master) -> master.votingRight().clock().hasStepped());
 	}
@@ -157,7 +157,7 @@ class ClockComparisonTests implements Clocks {
 	@Test
 	void countsTheTimeIfThisVirtualMachineWasPaused() {
 		Moment before = this.quorum.clocks().now();
-		this.suspendedSeconds = 600;
+		suspend(Duration.ofSeconds(600));
 		this.secondsAhead = -600;
 		assertThat(compare(0, 1, 2)).isEmpty();
 		assertThat(before.until(this.quorum.clocks().now())).isBetween(Duration.ofSeconds(599),
@@ -167,35 +167,37 @@ class ClockComparisonTests implements Clocks {
 	@Test
 	void countsTheTimeOfASuspensionOnce() {
 		Moment before = this.quorum.clocks().now();
-		this.suspendedSeconds = 600;
+		suspend(Duration.ofSeconds(600));
 		assertThat(compare(0, 1, 2)).isEmpty();
-		assertThat(before.until(this.quorum.clocks().now())).isLessThan(Duration.ofSeconds(1));
+		assertThat(before.until(this.quorum.clocks().now())).isBetween(Duration.ofSeconds(599),
+				Duration.ofSeconds(601));
 	}
 
 	@Test
 	void doesNotBlameAMasterThatWasAwayWhenThisMachineResumed() {
-		this.suspendedSeconds = 600;
+		suspend(Duration.ofSeconds(600));
+		this.masters.get(1).millisAhead = 2_000;
 		assertThat(compare(0, 2)).isEmpty();
 		assertThat(compare(0, 1, 2)).isEmpty();
 	}
 
 	@Test
 	void quarantinesAMasterWhoseClockWasSetDuringASuspension() {
-		this.suspendedSeconds = 600;
+		suspend(Duration.ofSeconds(600));
 		this.masters.get(2).millisAhead = -30_000;
 		assertThat(compare(0, 1, 2)).containsExactly(2);
 	}
 
 	@Test
 	void quarantinesAMasterWhoseClockWasSetSlightlyDuringASuspension() {
-		this.suspendedSeconds = 600;
+		suspend(Duration.ofSeconds(3));
 		this.masters.get(2).millisAhead = 50;
 		assertThat(compare(0, 1, 2)).containsExactly(2);
 	}
 
 	@Test
 	void believesTheMasterThatAgreesWithTheClockOfThisProcess() {
-		this.suspendedSeconds = 600;
+		suspend(Duration.ofSeconds(600));
 		this.masters.get(1).millisAhead = -600_000;
 		this.masters.get(2).millisAhead = 300_000;
 		assertThat(compare(0, 1, 2)).containsExactly(1, 2);
@@ -223,12 +225,27 @@ class ClockComparisonTests implements Clocks {
 		assertThat(compare(0, 1)).containsExactly(0);
 	}
 
-	@Test
-	void toleratesThatClocksDriftApartDuringALongSuspension() {
-		this.suspendedSeconds = TimeUnit.HOURS.toSeconds(8);
-		this.masters.get(1).millisAhead = 20;
-		this.masters.get(2).millisAhead = -20;
+	@ParameterizedTest
+	@ValueSource(ints = { 8, 8 * 3600 })
+	void toleratesThatClocksDriftApartDuringASuspension(int seconds) {
+		suspend(Duration.ofSeconds(seconds));
+		this.masters.get(1).millisAhead = 4L * seconds;
+		this.masters.get(2).millisAhead = -4L * seconds;
 		assertThat(compare(0, 1, 2)).isEmpty();
+		assertThat(compare(0, 1, 2)).isEmpty();
+	}
+
+	@Test
+	void comparesEvenIfTheWallClockOfThisProcessIsCoarse() {
+		this.wallTickMicros = 15_625;
+		this.masters.get(1).millisAhead = 10_000;
+		for (int i = 0; i < 5; i++) {
+			Moment asked = this.comparison.begin();
+			ask(0, 1, 2);
+			pass(5);
+			compare(asked, 0, 1, 2);
+		}
+		assertThat(quarantined()).containsExactly(1);
 	}
 
 	@Test
@@ -280,6 +297,11 @@ class ClockComparisonTests implements Clocks {
 		return master;
 	}
 
+	private void suspend(Duration time) {
+		pass(time.toMillis());
+		this.suspendedMicros += TimeUnit.MICROSECONDS.convert(time);
+	}
+
 	private void pass(long millis) {
 		this.micros += TimeUnit.MILLISECONDS.toMicros(millis);
 	}
@@ -290,14 +312,14 @@ class ClockComparisonTests implements Clocks {
 
 	@Override
 	public long nanoTime() {
-		return TimeUnit.MICROSECONDS.toNanos(readMicros()) - TimeUnit.SECONDS.toNanos(this.suspendedSeconds)
-				- TimeUnit.MILLISECONDS.toNanos(this.suspendedMillis);
+		return TimeUnit.MICROSECONDS.toNanos(readMicros() - this.suspendedMicros);
 	}
 
 	@Override
 	public long wallMicros() {
-		return readMicros() + TimeUnit.SECONDS.toMicros(this.secondsAhead)
+		long time = readMicros() + TimeUnit.SECONDS.toMicros(this.secondsAhead)
 				- TimeUnit.MILLISECONDS.toMicros(this.millisBehind);
+		return time - time % Math.max(1, this.wallTickMicros);
 	}
 
 }

@@ -91,7 +91,7 @@ class SteadyClocksTests implements Clocks {
 			this.nanos += 11;
 			this.clocks.now();
 		}
-		assertThat(this.clocks.now().wallMicros() - start.wallMicros()).isEqualTo(11);
+		assertThat(start.until(this.clocks.now())).hasNanos(11_000);
 	}
 
 	@Override
