@@ -21,10 +21,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.Recovering;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.Master;
+import io.github.redlock.quorum.master.Master.Withdrawal;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.QuorumCall;
 import io.github.redlock.quorum.round.Round;
@@ -64,7 +66,7 @@ final class LeaseKeeper {
 	private Timer.Cancellable nextRenewal = Timer.Cancellable.NONE;
 
 	/** The requests of the last confirmed renewal, until all masters have answered. */
-	private List<Timer.Cancellable> lastConfirmed = List.of();
+	private List<Withdrawal> lastConfirmed = List.of();
 
 	/** The number of renewals in a row that have failed. */
 	private int failures;
@@ -85,7 +87,8 @@ final class LeaseKeeper {
 
 	void begin() {
 		// otherwise, a lease on a bare majority would depend on each of its masters
-		this.round.allReplies().thenRun(() -> this.round.refusals().forEach(this::repair));
+		this.round.allReplies()
+			.thenRun(() -> this.round.replies().masters(AcquireReply::isRefusal).forEach(this::repair));
 		if (this.lease.options().renew()) {
 			scheduleRenewal(interval().minus(this.lease.grant().validSince().until(this.quorum.clocks().now())));
 		}
@@ -142,11 +145,11 @@ final class LeaseKeeper {
 
 	// frequent renewals would pile up for the slowest master, which needs only the latest
 	private QuorumCall extend(LockRequest request) {
-		List<Timer.Cancellable> requests = new ArrayList<>();
+		List<Withdrawal> requests = new ArrayList<>();
 		QuorumCall call = new QuorumCall(this.quorum, (master, answer) -> requests.add(master.extend(request, answer)));
 		call.allAnswered().thenRun(requests::clear);
 		call.agreed().thenRun(() -> {
-			this.lastConfirmed.forEach(Timer.Cancellable::cancel);
+			this.lastConfirmed.forEach(Withdrawal::withdraw);
 			this.lastConfirmed = requests;
 		});
 		return call;

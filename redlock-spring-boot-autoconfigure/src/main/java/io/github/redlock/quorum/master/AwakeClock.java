@@ -54,11 +54,4 @@ final class AwakeClock {
 		this.lastTick = now;
 	}
 
-	/**
-	 * Continue from the last tick, after a time in which no ticks were scheduled.
-	 */
-	void resume(long now) {
-		this.lastTick = now;
-	}
-
 }

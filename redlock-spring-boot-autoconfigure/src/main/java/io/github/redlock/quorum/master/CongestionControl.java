@@ -50,8 +50,6 @@ final class CongestionControl {
 	/** Whether rounds are waiting for the {@code RoundLimiter}. */
 	private final BooleanSupplier overloaded;
 
-	private boolean unlimited;
-
 	private int nonUrgentKeyLimit = RequestQueue.MAX_KEYS_PER_MESSAGE;
 
 	/** The timely answers since the size was last changed. */
@@ -72,7 +70,7 @@ final class CongestionControl {
 	 * @param waiting the requests for the next messages
 	 */
 	boolean isWindowOpen(int unanswered, int ordinary, RequestQueue<?> waiting) {
-		if (this.unlimited || unanswered < WINDOW) {
+		if (unanswered < WINDOW) {
 			return true;
 		}
 		boolean distant = this.latency > this.nodeTimeout / HIGH_LATENCY_DIVISOR;
@@ -83,12 +81,8 @@ final class CongestionControl {
 		return keepsUp || ordinary < WINDOW || waiting.hasFullUrgentMessage();
 	}
 
-	void removeWindow() {
-		this.unlimited = true;
-	}
-
 	/**
-	 * Return how many keys of a message may belong to releases and acquisitions.
+	 * Return how many keys of a message may belong to requests that are not urgent.
 	 */
 	int nonUrgentKeyLimit() {
 		return this.nonUrgentKeyLimit;

@@ -33,7 +33,9 @@ import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.NewMaster;
 import io.github.redlock.quorum.master.AcquireReply.NotAsked;
 import io.github.redlock.quorum.master.AcquireReply.Unknown;
+import io.github.redlock.quorum.master.MasterChannel.NotSentException;
 import io.github.redlock.quorum.master.MasterStatus.Condition;
+import io.github.redlock.quorum.master.RequestQueue.Priority;
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Futures;
@@ -132,10 +134,9 @@ public final class Master implements MasterChannel.Listener {
 	 * Request a lock.
 	 * @param proposal the fencing token to store, unless a larger one is needed
 	 */
-	public void acquire(LockRequest request, long proposal, Consumer<AcquireReply> callback) {
-		if (!refusedSinceSuspended(callback)) {
-			this.channel.sendLast(request, () -> this.node.acquire(withClockMargin(request), proposal), vote(callback));
-		}
+	public Withdrawal acquire(LockRequest request, long proposal, Consumer<AcquireReply> callback) {
+		return sendUnlessSuspended(Priority.ACQUISITION, request,
+				() -> this.node.acquire(withClockMargin(request), proposal), vote(callback));
 	}
 
 	/**
@@ -145,66 +146,52 @@ public final class Master implements MasterChannel.Listener {
 	 */
 	public void repair(LockRequest request, long token, Consumer<AcquireReply> callback) {
 		LockRequest again = request.withTicket(0).withTokens(0);
-		this.channel.sendUrgent(request, () -> this.node.acquire(withClockMargin(again), token), vote(callback));
+		this.channel.send(Priority.URGENT, request, () -> this.node.acquire(withClockMargin(again), token),
+				vote(callback));
 	}
 
 	/**
 	 * Ask who holds keys. A master with data replies even if it rejects writes.
 	 */
 	public void inspect(List<String> keys, Consumer<AcquireReply> callback) {
-		if (!refusedSinceSuspended(callback)) {
-			this.channel.sendUrgent(NO_LOCK, () -> this.node.inspect(keys), vote(callback));
-		}
+		sendUnlessSuspended(Priority.URGENT, NO_LOCK, () -> this.node.inspect(keys), vote(callback));
 	}
 
 	/**
 	 * Ask whether this master would grant a free lock now.
 	 */
 	public void rehearse(Consumer<AcquireReply> callback) {
-		if (!refusedSinceSuspended(callback)) {
-			this.channel.sendUrgent(NO_LOCK, this.node::rehearse, vote(callback));
-		}
+		sendUnlessSuspended(Priority.URGENT, NO_LOCK, this.node::rehearse, vote(callback));
 	}
 
 	public void confirm(LockRequest request, long token, Consumer<@Nullable Boolean> callback) {
-		sendUnlessSuspended(request, () -> this.node.confirm(request, token), callback);
+		sendUnlessSuspended(Priority.URGENT, request, () -> this.node.confirm(request, token), yesOrNo(callback));
+	}
+
+	public Withdrawal extend(LockRequest request, Consumer<@Nullable Boolean> callback) {
+		return sendUnlessSuspended(Priority.URGENT, request, () -> this.node.extend(withClockMargin(request)),
+				yesOrNo(callback));
 	}
 
 	/**
-	 * Extend a lock.
-	 * @return a handle to withdraw the request, unless it has been sent
-	 */
-	public Timer.Cancellable extend(LockRequest request, Consumer<@Nullable Boolean> callback) {
-		return sendUnlessSuspended(request, () -> this.node.extend(withClockMargin(request)), callback);
-	}
-
-	/**
-	 * Release a lock, as {@link LockNode#release} does. A request for it that has not
-	 * been sent yet is withdrawn instead, which counts as a release.
+	 * Release a lock, as {@link LockNode#release} does.
 	 */
 	public void release(LockRequest request, int unanswered, boolean stayQueued, Consumer<@Nullable Boolean> callback) {
-		if (this.channel.withdraw(request.owner()) && unanswered == 1) {
-			// no other request can reach the master
-			this.loop.execute(() -> callback.accept(true));
-			return;
-		}
-		this.channel.sendRelease(request, () -> this.node.release(request, unanswered, stayQueued), (held, failure) -> {
-			if (held != null) {
-				this.pendingReleases.remove(request.owner());
-			}
-			callback.accept(held);
-		});
+		this.channel.send(Priority.RELEASE, request, () -> this.node.release(request, unanswered, stayQueued),
+				(held, failure) -> {
+					if (held != null) {
+						this.pendingReleases.remove(request.owner());
+					}
+					callback.accept(held);
+				});
 	}
 
 	/**
-	 * Remove this process from the queues of a lock. This has no priority, and may be
+	 * Remove this process from the queues of a lock. Under load, the request may be
 	 * dropped: the master also removes a process that misses its reservation.
 	 */
 	public void leaveQueues(LockRequest request) {
-		if (!this.suspended) {
-			this.channel.sendLast(request, () -> this.node.release(request, 0, false), (held, failure) -> {
-			});
-		}
+		sendUnlessSuspended(Priority.BACKGROUND, request, () -> this.node.release(request, 0, false), yesOrNo(IGNORED));
 	}
 
 	/**
@@ -233,18 +220,26 @@ public final class Master implements MasterChannel.Listener {
 	}
 
 	void sendUrgent(Supplier<CompletionStage<Boolean>> operation, Consumer<@Nullable Boolean> callback) {
-		this.channel.sendUrgent(NO_LOCK, operation, (answer, failure) -> callback.accept(answer));
+		this.channel.send(Priority.URGENT, NO_LOCK, operation, yesOrNo(callback));
 	}
 
-	private Timer.Cancellable sendUnlessSuspended(LockRequest request, Supplier<CompletionStage<Boolean>> operation,
-			Consumer<@Nullable Boolean> callback) {
-		return refusedSinceSuspended((notAsked) -> callback.accept(null)) ? Timer.Cancellable.NONE
-				: this.channel.sendUrgent(request, operation, (answer, failure) -> callback.accept(answer));
+	private <T> Withdrawal sendUnlessSuspended(Priority priority, LockRequest request,
+			Supplier<CompletionStage<T>> operation, BiConsumer<@Nullable T, @Nullable Throwable> callback) {
+		if (!this.suspended) {
+			return this.channel.send(priority, request, operation, callback);
+		}
+		NotSentException failure = new NotSentException(suspensionReason(), silence());
+		this.loop.execute(() -> callback.accept(null, failure));
+		return Withdrawal.NONE;
 	}
 
 	// longer than the lease, to cover steps of the master's clock too small to detect
 	private LockRequest withClockMargin(LockRequest request) {
 		return request.withLease(request.lease().plus(this.nodeTimeout));
+	}
+
+	private static BiConsumer<@Nullable Boolean, @Nullable Throwable> yesOrNo(Consumer<@Nullable Boolean> callback) {
+		return (answer, failure) -> callback.accept(answer);
 	}
 
 	private BiConsumer<@Nullable TimedReply, @Nullable Throwable> vote(Consumer<AcquireReply> callback) {
@@ -253,8 +248,8 @@ public final class Master implements MasterChannel.Listener {
 	}
 
 	private static AcquireReply toReply(Throwable failure) {
-		if (failure instanceof MasterChannel.NotSentException) {
-			return new NotAsked(describe(failure), Duration.ZERO);
+		if (failure instanceof NotSentException notSent) {
+			return new NotAsked(describe(failure), notSent.silence);
 		}
 		if (failure instanceof TimeoutException) {
 			return new Unknown(describe(failure), Condition.HUNG);
@@ -309,14 +304,6 @@ public final class Master implements MasterChannel.Listener {
 			this.suspended = false;
 			this.pendingReleases.retry();
 		}
-	}
-
-	private boolean refusedSinceSuspended(Consumer<AcquireReply> callback) {
-		if (this.suspended) {
-			NotAsked reply = new NotAsked(suspensionReason(), silence());
-			this.loop.execute(() -> callback.accept(reply));
-		}
-		return this.suspended;
 	}
 
 	private Duration silence() {
@@ -385,7 +372,8 @@ public final class Master implements MasterChannel.Listener {
 	public void drain(Consumer<@Nullable Boolean> callback) {
 		this.channel.sendWithoutLimit();
 		this.pendingReleases.retryForTheLastTime();
-		this.channel.sendLast(NO_LOCK, this.node::ping, (pong, failure) -> callback.accept(failure == null));
+		this.channel.send(Priority.BACKGROUND, NO_LOCK, this.node::ping,
+				(pong, failure) -> callback.accept(failure == null));
 	}
 
 	/**
@@ -394,6 +382,23 @@ public final class Master implements MasterChannel.Listener {
 	public void close() {
 		this.closed = true;
 		this.channel.close();
+	}
+
+	/**
+	 * Withdraws a request that has not been sent yet.
+	 */
+	@FunctionalInterface
+	public interface Withdrawal {
+
+		/** For a request that is not waiting to be sent. */
+		Withdrawal NONE = () -> false;
+
+		/**
+		 * Withdraw the request.
+		 * @return whether it was still waiting, so that the master never receives it
+		 */
+		boolean withdraw();
+
 	}
 
 }

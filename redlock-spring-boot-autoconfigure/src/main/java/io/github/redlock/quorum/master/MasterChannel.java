@@ -27,16 +27,16 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
+import io.github.redlock.quorum.master.RequestQueue.Priority;
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
-import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends requests to one master, with flow control. Two messages may be unanswered, or
  * more for a distant master ({@link CongestionControl}). Further requests wait here and
- * are then sent in one message, as in the group commit of a database. Urgent requests,
- * such as renewals, are sent first, then releases, then acquisitions.
+ * are then sent in one message, as in the group commit of a database. Their
+ * {@link Priority} decides which are sent first.
  * <p>
  * The node timeout of a message begins when the master can work on it: when it is sent,
  * or when the message before it is answered. Pauses of this process do not count
@@ -47,13 +47,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class MasterChannel {
 
-	/** How many node timeouts an acquisition may wait before it is sent. */
+	/** How many node timeouts a request behind the releases may wait to be sent. */
 	private static final int MAX_WAIT = 10;
 
 	/** Divides the node timeout into the intervals at which timeouts are checked. */
 	private static final int CHECKS_PER_TIMEOUT = 5;
-
-	private static final String WITHDRAWN = "not needed any more";
 
 	private final LockNode node;
 
@@ -76,6 +74,8 @@ final class MasterChannel {
 
 	private final Deque<Message> unanswered = new ArrayDeque<>();
 
+	private boolean unlimited;
+
 	private boolean closed;
 
 	private boolean flushScheduled;
@@ -95,54 +95,26 @@ final class MasterChannel {
 	}
 
 	/**
-	 * Send a request before all releases and acquisitions.
+	 * Send a request once the window allows it. It is dropped if its lease elapses first.
 	 * @param operation calls the node
 	 * @param callback receives the answer, a {@link TimeoutException}, a
 	 * {@link NotSentException} if the request is never sent, or another failure
-	 * @return a handle to withdraw the request, unless it has been sent
 	 */
-	<T> Timer.Cancellable sendUrgent(LockRequest request, Supplier<CompletionStage<T>> operation,
+	<T> Master.Withdrawal send(Priority priority, LockRequest lock, Supplier<CompletionStage<T>> operation,
 			BiConsumer<@Nullable T, @Nullable Throwable> callback) {
-		Request<T> urgent = new Request<>(request, operation, callback, request.lease().toNanos());
-		this.waiting.addUrgent(urgent);
+		long lease = lock.lease().toNanos();
+		boolean forHeldLock = (priority == Priority.URGENT || priority == Priority.RELEASE);
+		Request<T> request = new Request<>(lock, operation, callback,
+				forHeldLock ? lease : Math.min(lease, MAX_WAIT * this.nodeTimeout));
+		this.waiting.of(priority).add(request);
 		scheduleFlush();
 		return () -> {
-			if (this.waiting.removeUrgent(urgent)) {
-				urgent.fail(new NotSentException(WITHDRAWN));
+			boolean unsent = this.waiting.of(priority).remove(request);
+			if (unsent) {
+				request.fail(new NotSentException("not needed any more", Duration.ZERO));
 			}
+			return unsent;
 		};
-	}
-
-	/**
-	 * Send a release after the urgent requests, otherwise like {@link #sendUrgent}.
-	 */
-	<T> void sendRelease(LockRequest request, Supplier<CompletionStage<T>> operation,
-			BiConsumer<@Nullable T, @Nullable Throwable> callback) {
-		this.waiting.addRelease(new Request<>(request, operation, callback, request.lease().toNanos()));
-		scheduleFlush();
-	}
-
-	/**
-	 * Send the request of a new owner after all others, otherwise like
-	 * {@link #sendUrgent}.
-	 */
-	<T> void sendLast(LockRequest request, Supplier<CompletionStage<T>> operation,
-			BiConsumer<@Nullable T, @Nullable Throwable> callback) {
-		long maxWait = Math.min(request.lease().toNanos(), MAX_WAIT * this.nodeTimeout);
-		this.waiting.addAcquisition(request.owner(), new Request<>(request, operation, callback, maxWait));
-		scheduleFlush();
-	}
-
-	/**
-	 * Remove an acquisition, unless it has been sent.
-	 * @return whether the request will never be sent
-	 */
-	boolean withdraw(String owner) {
-		Request<?> request = this.waiting.removeAcquisition(owner);
-		if (request != null) {
-			request.fail(new NotSentException(WITHDRAWN));
-		}
-		return request != null;
 	}
 
 	/**
@@ -154,14 +126,14 @@ final class MasterChannel {
 	}
 
 	private void drop(String reason, Predicate<Request<?>> condition) {
-		this.waiting.removeWhile(condition, (request) -> request.fail(new NotSentException(reason)));
+		this.waiting.removeWhile(condition, (request) -> request.fail(new NotSentException(reason, Duration.ZERO)));
 	}
 
 	/**
 	 * Send all requests from now on without waiting for answers.
 	 */
 	void sendWithoutLimit() {
-		this.congestion.removeWindow();
+		this.unlimited = true;
 		scheduleFlush();
 	}
 
@@ -190,9 +162,9 @@ final class MasterChannel {
 		}
 		long now = this.clocks.nanoTime();
 		drop("the request waited for too long", (request) -> now - request.deadline > 0);
-		while (!this.waiting.isEmpty() && isWindowOpen()) {
+		while (!this.waiting.isEmpty() && (this.unlimited || isWindowOpen())) {
 			if (!this.checkScheduled) {
-				this.awakeClock.resume(now);
+				this.awakeClock.tick(now);
 			}
 			Message message = nextMessage(now);
 			this.unanswered.add(message);
@@ -211,7 +183,8 @@ final class MasterChannel {
 
 	private Message nextMessage(long now) {
 		boolean fullOfUrgent = this.waiting.hasFullUrgentMessage();
-		return new Message(this.waiting.takeMessage(this.congestion.nonUrgentKeyLimit()), fullOfUrgent, now);
+		int size = this.unlimited ? RequestQueue.MAX_KEYS_PER_MESSAGE : this.congestion.nonUrgentKeyLimit();
+		return new Message(this.waiting.takeMessage(size), fullOfUrgent, now);
 	}
 
 	private void completed(Message message, boolean answered) {
@@ -365,8 +338,12 @@ final class MasterChannel {
 	 */
 	static final class NotSentException extends RuntimeException {
 
-		NotSentException(String reason) {
+		/** How long the master has not answered, if that is the reason. */
+		final Duration silence;
+
+		NotSentException(String reason, Duration silence) {
 			super(reason, null, false, false);
+			this.silence = silence;
 		}
 
 	}

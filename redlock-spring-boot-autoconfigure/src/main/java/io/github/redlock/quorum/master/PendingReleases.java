@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import io.github.redlock.quorum.master.RequestQueue.Priority;
 import io.github.redlock.quorum.time.Clocks;
 import org.jspecify.annotations.Nullable;
 
@@ -91,7 +92,7 @@ final class PendingReleases {
 	}
 
 	private void send(LockRequest request) {
-		this.channel.sendRelease(request, () -> this.node.release(request, LockNode.ALWAYS_TOMBSTONE, false),
+		this.channel.send(Priority.RELEASE, request, () -> this.node.release(request, LockNode.ALWAYS_TOMBSTONE, false),
 				(released, failure) -> retried(request, failure));
 		this.inFlight.add(request.owner());
 	}

@@ -16,30 +16,38 @@
 
 package io.github.redlock.quorum.master;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.EnumMap;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
-import org.jspecify.annotations.Nullable;
-
 /**
- * The requests that wait in a {@link MasterChannel}, by priority: urgent ones, such as
- * renewals, then releases, then acquisitions. Amounts are measured in keys, since these
- * determine the work of the master.
+ * The requests that wait in a {@link MasterChannel}, by priority. Amounts are measured in
+ * keys, since these determine the work of the master.
  *
  * @param <R> the type of the requests
  */
 final class RequestQueue<R> {
+
+	enum Priority {
+
+		/** Renewals, and the questions on which leases depend. */
+		URGENT,
+
+		RELEASE,
+
+		ACQUISITION,
+
+		/** Requests that only use the room that the others leave. */
+		BACKGROUND
+
+	}
 
 	/** Limits how long a single message keeps the master busy. */
 	static final int MAX_KEYS_PER_MESSAGE = 64;
@@ -47,13 +55,7 @@ final class RequestQueue<R> {
 	/** The threshold of a backlog, in keys of one priority. */
 	private static final int BACKLOG_KEYS = 512;
 
-	private final Set<R> urgent = new LinkedHashSet<>();
-
-	private final Queue<R> releases = new ArrayDeque<>();
-
-	private final Map<String, R> acquisitionsByOwner = new LinkedHashMap<>();
-
-	private final List<Collection<R>> all = List.of(this.urgent, this.releases, this.acquisitionsByOwner.values());
+	private final Map<Priority, Set<R>> queues = new EnumMap<>(Priority.class);
 
 	private final ToIntFunction<R> keys;
 
@@ -65,31 +67,15 @@ final class RequestQueue<R> {
 		this.keys = keys;
 	}
 
-	void addUrgent(R request) {
-		this.urgent.add(request);
-	}
-
-	boolean removeUrgent(R request) {
-		return this.urgent.remove(request);
-	}
-
-	void addRelease(R request) {
-		this.releases.add(request);
-	}
-
-	void addAcquisition(String owner, R request) {
-		this.acquisitionsByOwner.put(owner, request);
-	}
-
-	@Nullable R removeAcquisition(String owner) {
-		return this.acquisitionsByOwner.remove(owner);
+	Set<R> of(Priority priority) {
+		return this.queues.computeIfAbsent(priority, (absent) -> new LinkedHashSet<>());
 	}
 
 	/**
 	 * Remove the first requests of each priority, as long as they meet a condition.
 	 */
 	void removeWhile(Predicate<R> condition, Consumer<R> removed) {
-		for (Collection<R> queue : this.all) {
+		for (Set<R> queue : this.queues.values()) {
 			for (Iterator<R> waiting = queue.iterator(); waiting.hasNext();) {
 				R request = waiting.next();
 				if (!condition.test(request)) {
@@ -103,20 +89,21 @@ final class RequestQueue<R> {
 
 	/**
 	 * Remove the requests for one message. Its last request may exceed the limits.
-	 * @param maxNonUrgentKeys how many keys may belong to releases and acquisitions
+	 * @param maxNonUrgentKeys how many keys may belong to requests that are not urgent
 	 */
 	List<R> takeMessage(int maxNonUrgentKeys) {
 		List<R> taken = new ArrayList<>();
-		int room = Math.min(maxNonUrgentKeys, move(this.urgent, taken, MAX_KEYS_PER_MESSAGE));
-		room = move(this.releases, taken, room);
-		move(this.acquisitionsByOwner.values(), taken, room);
+		int room = Math.min(maxNonUrgentKeys, move(Priority.URGENT, taken, MAX_KEYS_PER_MESSAGE));
+		room = move(Priority.RELEASE, taken, room);
+		room = move(Priority.ACQUISITION, taken, room);
+		move(Priority.BACKGROUND, taken, room);
 		return taken;
 	}
 
 	// returns for how many keys there is still room
-	private int move(Collection<R> from, List<R> to, int room) {
+	private int move(Priority from, List<R> to, int room) {
 		int left = room;
-		for (Iterator<R> waiting = from.iterator(); left > 0 && waiting.hasNext();) {
+		for (Iterator<R> waiting = of(from).iterator(); left > 0 && waiting.hasNext();) {
 			R request = waiting.next();
 			waiting.remove();
 			to.add(request);
@@ -126,23 +113,28 @@ final class RequestQueue<R> {
 	}
 
 	boolean hasFullUrgentMessage() {
-		return hasKeys(this.urgent, MAX_KEYS_PER_MESSAGE);
+		return hasKeys(Priority.URGENT, MAX_KEYS_PER_MESSAGE);
 	}
 
 	boolean hasBacklog() {
-		return hasKeys(this.releases, BACKLOG_KEYS) || hasKeys(this.acquisitionsByOwner.values(), BACKLOG_KEYS);
+		return hasKeys(Priority.RELEASE, BACKLOG_KEYS) || hasKeys(Priority.ACQUISITION, BACKLOG_KEYS);
 	}
 
-	private boolean hasKeys(Collection<R> queue, int atLeast) {
+	private boolean hasKeys(Priority priority, int atLeast) {
 		int missing = atLeast;
-		for (Iterator<R> waiting = queue.iterator(); missing > 0 && waiting.hasNext();) {
+		for (Iterator<R> waiting = of(priority).iterator(); missing > 0 && waiting.hasNext();) {
 			missing -= this.keys.applyAsInt(waiting.next());
 		}
 		return missing <= 0;
 	}
 
 	boolean isEmpty() {
-		return this.urgent.isEmpty() && this.releases.isEmpty() && this.acquisitionsByOwner.isEmpty();
+		for (Set<R> queue : this.queues.values()) {
+			if (!queue.isEmpty()) {
+				return false;
+			}
+		}
+		return true;
 	}
 
 }

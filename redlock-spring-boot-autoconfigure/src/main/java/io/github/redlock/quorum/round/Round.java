@@ -17,8 +17,10 @@
 package io.github.redlock.quorum.round;
 
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.BitSet;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.quorum.master.AcquireReply;
@@ -30,6 +32,7 @@ import io.github.redlock.quorum.master.AcquireReply.Unreplicated;
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.Master;
+import io.github.redlock.quorum.master.Master.Withdrawal;
 import io.github.redlock.quorum.master.MasterStatus.Condition;
 import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.Moment;
@@ -64,11 +67,14 @@ public final class Round {
 
 	private final CompletableFuture<@Nullable Void> allReplies = new CompletableFuture<>();
 
+	/** By master, withdraws the request for the lock, until it has a reply. */
+	private final Withdrawal[] requests;
+
 	/** By master, the unanswered requests that may acquire the lock. */
 	private final int[] unanswered;
 
-	/** The masters that were ever asked to restore the lock. */
-	private final BitSet repaired = new BitSet();
+	/** The last attempt to restore the lock, for the masters on which there was one. */
+	private final Map<Master, CompletableFuture<AcquireReply>> repairs = new HashMap<>();
 
 	/** The masters that did not hold the lock when it was released. */
 	private final BitSet absentAtRelease = new BitSet();
@@ -90,6 +96,8 @@ public final class Round {
 		this.proposal = proposal;
 		this.splitTimeout = splitTimeout;
 		this.replies = new Replies(quorum);
+		this.requests = new Withdrawal[quorum.size()];
+		Arrays.fill(this.requests, Withdrawal.NONE);
 		this.unanswered = new int[quorum.size()];
 	}
 
@@ -101,7 +109,10 @@ public final class Round {
 	public CompletableFuture<Verdict> begin() {
 		for (Master master : this.quorum.masters()) {
 			this.unanswered[master.index()]++;
-			master.acquire(this.request, this.proposal, (reply) -> answered(master, reply));
+			this.requests[master.index()] = master.acquire(this.request, this.proposal, (reply) -> {
+				this.requests[master.index()] = Withdrawal.NONE;
+				answered(master, reply);
+			});
 		}
 		return this.verdict;
 	}
@@ -218,8 +229,13 @@ public final class Round {
 		return new QuorumCall(this.quorum, (master, answer) -> {
 			AcquireReply reply = this.replies.of(master);
 			int index = master.index();
+			if (this.requests[index].withdraw() && this.unanswered[index] == 1) {
+				// no other request can reach the master
+				answer.accept(true);
+				return;
+			}
 			boolean refused = reply != null && reply.isRefusal();
-			boolean mayHold = !(reply instanceof NotAsked || refused) || this.repaired.get(index);
+			boolean mayHold = !(reply instanceof NotAsked || refused) || this.repairs.containsKey(master);
 			// if a master does not answer, it removes this process from the queue itself
 			boolean leavesQueue = refused && !stayQueued && !master.isSuspended();
 			if (!mayHold && !leavesQueue) {
@@ -227,8 +243,8 @@ public final class Round {
 				return;
 			}
 			// after a repair, a lock does not show which of the requests has arrived
-			int unanswered = (this.unanswered[index] > 0 && this.repaired.get(index)) ? LockNode.ALWAYS_TOMBSTONE
-					: this.unanswered[index];
+			int unanswered = (this.unanswered[index] > 0 && this.repairs.containsKey(master))
+					? LockNode.ALWAYS_TOMBSTONE : this.unanswered[index];
 			master.release(this.request, unanswered, stayQueued, (held) -> {
 				released(master, held);
 				answer.accept((held != null) ? Boolean.TRUE : null);
@@ -241,7 +257,7 @@ public final class Round {
 		if (held != null) {
 			this.absentAtRelease.set(master.index(), !held);
 		}
-		else if (this.unanswered[master.index()] > 0 || this.repaired.get(master.index()) || reply instanceof Granted
+		else if (this.unanswered[master.index()] > 0 || this.repairs.containsKey(master) || reply instanceof Granted
 				|| reply instanceof Unreplicated || reply instanceof ClockSet) {
 			releaseLater(master);
 		}
@@ -253,24 +269,18 @@ public final class Round {
 	}
 
 	/**
-	 * Return the masters that have refused the lock, and are not being asked for it
-	 * again.
-	 */
-	public List<Master> refusals() {
-		List<Master> refusals = this.replies.masters(AcquireReply::isRefusal);
-		refusals.removeIf((master) -> this.unanswered[master.index()] > 0);
-		return refusals;
-	}
-
-	/**
-	 * Restore the lock on a master that lacks it.
+	 * Restore the lock on a master that lacks it, or join the attempt in progress.
 	 * @param lease for how long the master keeps the lock from now on
 	 * @return a future of the reply, which never fails
 	 */
 	public CompletableFuture<AcquireReply> repair(Master master, Duration lease) {
+		CompletableFuture<AcquireReply> last = this.repairs.get(master);
+		if (last != null && !last.isDone()) {
+			return last;
+		}
 		CompletableFuture<AcquireReply> result = new CompletableFuture<>();
 		this.unanswered[master.index()]++;
-		this.repaired.set(master.index());
+		this.repairs.put(master, result);
 		master.repair(this.request.withLease(lease), this.lastToken, (reply) -> {
 			answered(master, reply);
 			result.complete(reply);

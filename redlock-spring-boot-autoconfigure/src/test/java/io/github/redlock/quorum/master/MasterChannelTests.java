@@ -22,10 +22,13 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import io.github.redlock.quorum.master.RequestQueue.Priority;
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Timer;
@@ -59,6 +62,8 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 
 	private final List<String> late = new ArrayList<>();
 
+	private final Map<String, Master.Withdrawal> withdrawals = new HashMap<>();
+
 	private long millis;
 
 	private int missed;
@@ -83,8 +88,8 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 	void neverSendsARequestThatIsWithdrawnInTime() {
 		List.of("a", "b").forEach(this::send);
 		CompletionStage<String> withdrawn = send("c");
-		assertThat(this.channel.withdraw("c")).isTrue();
-		assertThat(this.channel.withdraw("a")).isFalse();
+		assertThat(this.withdrawals.get("c").withdraw()).isTrue();
+		assertThat(this.withdrawals.get("a").withdraw()).isFalse();
 		assertThat(withdrawn.toCompletableFuture()).isCompletedExceptionally();
 		answer();
 		answer();
@@ -252,6 +257,17 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 	}
 
 	@Test
+	void drainsInFullMessagesEvenToASlowMaster() {
+		fillTheWindowOfASlowMaster();
+		int before = this.messages.size();
+		for (int i = 0; i < 640; i++) {
+			release(1);
+		}
+		this.loop.execute(this.channel::sendWithoutLimit);
+		assertThat(this.messages).hasSize(before + 10);
+	}
+
+	@Test
 	void failsUnansweredAndLaterRequestsOnceClosed() {
 		List<CompletionStage<String>> answers = new ArrayList<>();
 		List.of("sent", "sent too", "queued").forEach((name) -> answers.add(send(name)));
@@ -267,11 +283,12 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 
 	private CompletionStage<String> send(String name, int keys) {
 		CompletableFuture<String> first = new CompletableFuture<>();
-		this.loop.execute(() -> this.channel.sendLast(request(name, keys), () -> sent(name), (answer, failure) -> {
-			if (!((failure != null) ? first.completeExceptionally(failure) : first.complete(answer))) {
-				this.late.add(answer);
-			}
-		}));
+		this.loop.execute(() -> this.withdrawals.put(name,
+				this.channel.send(Priority.ACQUISITION, request(name, keys), () -> sent(name), (answer, failure) -> {
+					if (!((failure != null) ? first.completeExceptionally(failure) : first.complete(answer))) {
+						this.late.add(answer);
+					}
+				})));
 		return first;
 	}
 
@@ -286,8 +303,8 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 	}
 
 	private void release(int keys) {
-		this.loop.execute(
-				() -> this.channel.sendRelease(request("release", keys), () -> sent("release"), (answer, failure) -> {
+		this.loop.execute(() -> this.channel.send(Priority.RELEASE, request("release", keys), () -> sent("release"),
+				(answer, failure) -> {
 				}));
 	}
 
@@ -296,8 +313,9 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 	}
 
 	private void sendFirst(String name, int keys) {
-		this.loop.execute(() -> this.channel.sendUrgent(request(name, keys), () -> sent(name), (answer, failure) -> {
-		}));
+		this.loop.execute(
+				() -> this.channel.send(Priority.URGENT, request(name, keys), () -> sent(name), (answer, failure) -> {
+				}));
 	}
 
 	private static LockRequest request(String owner, int keys) {

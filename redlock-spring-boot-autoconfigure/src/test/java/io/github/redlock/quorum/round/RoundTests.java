@@ -222,16 +222,19 @@ class RoundTests implements Clocks {
 	}
 
 	@Test
-	void repairsAMasterAgainAfterAnotherRefusal() {
+	void repairsAMasterOnceAtATime() {
 		Busy refusal = new Busy(Duration.ofSeconds(1), 1, "another", QueueState.NONE, null);
 		RecordingMaster refusing = RecordingMaster.answering(refusal);
 		Round round = round(quorum(List.of(granting(), granting(), refusing)), REQUEST);
 		assertThat(this.loop.submit(round::begin)).isCompletedWithValue(Verdict.WON);
-		assertThat(round.refusals()).map(Master::index).containsExactly(2);
-		repair(round, 2);
-		assertThat(round.refusals()).isEmpty();
+		CompletableFuture<AcquireReply> first = repair(round, 2);
+		CompletableFuture<AcquireReply> ofNextHolder = repair(round, 2);
 		refusing.repaired.complete(refusal);
-		assertThat(round.refusals()).map(Master::index).containsExactly(2);
+		assertThat(List.of(first, ofNextHolder))
+			.allSatisfy((repair) -> assertThat(repair).isCompletedWithValue(refusal));
+		assertThat(refusing.calls).containsExactly("acquire", "repair");
+		repair(round, 2);
+		assertThat(refusing.calls).containsExactly("acquire", "repair", "repair");
 	}
 
 	@Test
@@ -310,8 +313,8 @@ class RoundTests implements Clocks {
 		assertThat(verdict).isCompletedWithValue(Verdict.WON);
 	}
 
-	private void repair(Round round, int index) {
-		this.loop.execute(() -> round.repair(this.masters.get(index), REQUEST.lease()));
+	private CompletableFuture<AcquireReply> repair(Round round, int index) {
+		return this.loop.submit(() -> round.repair(this.masters.get(index), REQUEST.lease()));
 	}
 
 	private Round round(Quorum quorum, LockRequest request) {
