@@ -23,6 +23,7 @@ import java.util.concurrent.CompletionStage;
 
 import io.github.redlock.RedLockException;
 import io.github.redlock.quorum.master.AcquireReply;
+import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.queue.CallerQueues;
 import io.github.redlock.quorum.queue.RetrySchedule;
@@ -30,7 +31,6 @@ import io.github.redlock.quorum.round.Grant;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Replies;
 import io.github.redlock.quorum.round.Round;
-import io.github.redlock.quorum.round.RoundLimiter;
 import io.github.redlock.quorum.round.Verdict;
 import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.Futures;
@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  * first there, it runs round after round until one is won or the wait time has elapsed.
  * {@code requestRound} waits for the {@code RoundLimiter}, {@code beginRound} asks the
  * masters, and {@code roundDecided} ends the acquisition or has {@link RetrySchedule}
- * request the next round.
+ * request the next round. Only the first caller asks, so a process has one ticket for a
+ * key.
  */
 final class Acquisition implements CallerQueues.Caller {
 
@@ -71,7 +72,8 @@ final class Acquisition implements CallerQueues.Caller {
 
 	private final CompletableFuture<HeldLease> result = new CompletableFuture<>();
 
-	private Timer.Cancellable queueingTimeout = Timer.Cancellable.NONE;
+	/** Ends the wait behind other callers, or for the limiter. */
+	private Timer.Cancellable waiting = Timer.Cancellable.NONE;
 
 	/** Whether other callers of this process were ahead, so that a batch is likely. */
 	private boolean hasQueued;
@@ -86,8 +88,8 @@ final class Acquisition implements CallerQueues.Caller {
 	/** The ticket for the queues of the masters, the same in all rounds, or zero. */
 	private long ticket;
 
-	/** Whether the last round failed because there was no quorum. */
-	private boolean withoutQuorum;
+	/** The last round if it found no quorum, at first that of the previous caller. */
+	private @Nullable Round withoutQuorum;
 
 	/** Whether the caller no longer waits. A holder stays in the queues. */
 	private boolean doneWaiting;
@@ -161,53 +163,49 @@ final class Acquisition implements CallerQueues.Caller {
 		}
 		else {
 			this.hasQueued = true;
-			this.queueingTimeout = this.quorum.loop().scheduleForCaller(this::queueingTimedOut, timeLeft());
+			this.waiting = this.quorum.loop().scheduleForCaller(this::queueingTimedOut, timeLeft());
 		}
+	}
+
+	// an outage must not look like a busy lock
+	private void queueingTimedOut() {
+		this.keys.stream()
+			.flatMap((key) -> this.context.callers().first(key).map((first) -> first.withoutQuorum).stream())
+			.findFirst()
+			.ifPresentOrElse(this::giveUp, () -> fail(LockFailures.busy(this.keys, elapsed())));
 	}
 
 	private void becameFirst() {
-		this.retries.begin(!this.options.waitFor().isZero());
-	}
-
-	/**
-	 * Give up, or ask the masters once: if this caller is now the first, or if the first
-	 * one has found no quorum, since the masters may have recovered. After the first
-	 * round, {@code roundDecided} enforces the wait time.
-	 */
-	private void queueingTimedOut() {
-		CallerQueues<Acquisition> callers = this.context.callers();
-		if (this.rounds > 0) {
-			return;
-		}
-		if (callers.isFirst(this) || callers.anyFirst(this, (first) -> first.withoutQuorum)) {
-			this.retries.begin(false);
-		}
-		else {
-			fail(LockFailures.busy(this.keys, elapsed()));
-		}
+		this.waiting.cancel();
+		this.retries.begin(timeLeft());
 	}
 
 	// a poll goes to the back, or thousands of old waiters would starve all newer callers
 	private void requestRound(boolean poll) {
-		RoundLimiter limiter = this.quorum.limiter();
-		limiter.begin(poll ? this.quorum.clocks().nanoTime() : this.start, this::beginRound,
-				Durations.max(timeLeft(), this.quorum.callTimeout()),
-				() -> fail(LockFailures.notAsked(this.keys, elapsed(), limiter.waiting())));
+		this.waiting = this.quorum.limiter()
+			.begin(poll ? this.quorum.clocks().nanoTime() : this.start, this::beginRound,
+					Durations.max(timeLeft(), this.quorum.callTimeout()), this::limiterTimedOut);
+	}
+
+	private void limiterTimedOut() {
+		if (this.round != null) {
+			giveUp(this.round);
+		}
+		else {
+			fail(LockFailures.notAsked(this.keys, elapsed(), this.quorum.limiter().waiting()));
+		}
 	}
 
 	private CompletionStage<Verdict> beginRound() {
-		CompletableFuture<Verdict> verdict = new CompletableFuture<>();
 		if (!this.doneWaiting) {
 			orFail(() -> {
 				this.retries.resetAnnouncements();
 				Round next = nextRound();
-				next.begin().thenAccept((decision) -> {
-					verdict.complete(decision);
-					orFail(() -> roundDecided(next, decision));
-				});
+				next.begin().thenAccept((verdict) -> orFail(() -> roundDecided(next, verdict)));
 			});
 		}
-		return this.doneWaiting ? CompletableFuture.completedStage(Verdict.NO_QUORUM) : verdict;
+		return (this.round != null && !this.doneWaiting) ? this.round.verdict()
+				: CompletableFuture.completedStage(Verdict.ABANDONED);
 	}
 
 	// has a new owner, and proposes a token greater than all that masters have reported
@@ -231,27 +229,33 @@ final class Acquisition implements CallerQueues.Caller {
 		if (this.doneWaiting) {
 			return;
 		}
+		this.withoutQuorum = verdict.isWithoutQuorum() ? decided : null;
+		Duration timeLeft = timeLeft();
 		if (verdict == Verdict.WON) {
 			this.quorum.acquisitionLogger().succeeded();
 			this.quorum.renewalLogger().succeeded();
 			succeed(Grant.first(decided, this.quorum));
-			return;
 		}
-		this.withoutQuorum = verdict.isWithoutQuorum();
-		Replies replies = decided.replies();
-		Duration timeLeft = timeLeft();
-		if (timeLeft.compareTo(Duration.ZERO) > 0) {
-			this.retries.retry(verdict, replies, timeLeft);
-		}
-		else if (verdict.isContended() && replies.mayBePartlyGranted()) {
-			// the verdict stays, but a late grant would be worth another round
-			decided.allReplies().thenRun(() -> orFail(() -> roundDecided(decided, verdict)));
-		}
-		else if (this.rounds < MIN_ROUNDS_WITHOUT_HOLDER && mayWinSoon(verdict, replies)) {
-			this.retries.retry(verdict, replies, this.quorum.callTimeout());
+		else if (timeLeft.compareTo(Duration.ZERO) > 0) {
+			this.retries.retry(verdict, decided.replies(), timeLeft);
 		}
 		else {
-			giveUp(replies, verdict);
+			// the verdict stays, but a late grant would be worth an extra round
+			boolean tooEarly = verdict.isContended() && decided.replies().mayBePartlyGranted();
+			(tooEarly ? decided.allReplies() : Futures.done())
+				.thenRun(() -> orFail(() -> extraRoundOrGiveUp(decided, verdict)));
+		}
+	}
+
+	private void extraRoundOrGiveUp(Round lost, Verdict verdict) {
+		if (this.doneWaiting) {
+			return;
+		}
+		if (this.rounds < MIN_ROUNDS_WITHOUT_HOLDER && mayWinSoon(verdict, lost.replies())) {
+			this.retries.retry(verdict, lost.replies(), this.quorum.callTimeout());
+		}
+		else {
+			giveUp(lost);
 		}
 	}
 
@@ -264,10 +268,11 @@ final class Acquisition implements CallerQueues.Caller {
 				|| (verdict.isContended() && replies.isPartlyGranted());
 	}
 
-	private void giveUp(Replies replies, Verdict verdict) {
+	private void giveUp(Round lost) {
+		Verdict verdict = lost.verdict().join();
 		String tried = "after " + elapsed().toMillis() + " ms and " + this.rounds + " round"
 				+ ((this.rounds == 1) ? "" : "s");
-		RedLockException failure = replies.failure(verdict, this.keys, this.lease, tried);
+		RedLockException failure = lost.replies().failure(verdict, this.keys, this.lease, tried);
 		if (verdict.isWithoutQuorum()) {
 			this.quorum.acquisitionLogger().failed("acquisition", String.valueOf(failure.getMessage()));
 		}
@@ -323,9 +328,8 @@ final class Acquisition implements CallerQueues.Caller {
 
 	private void stopWaiting() {
 		this.doneWaiting = true;
-		this.withoutQuorum = false;
 		this.retries.end();
-		this.queueingTimeout.cancel();
+		this.waiting.cancel();
 		if (this.round != null) {
 			this.round.abandonIfUndecided();
 		}
@@ -340,7 +344,10 @@ final class Acquisition implements CallerQueues.Caller {
 	 * Leave the queues of this process, and let the next callers ask the masters.
 	 */
 	void leave() {
-		this.context.callers().leave(this).forEach(Acquisition::becameFirst);
+		for (Acquisition next : this.context.callers().leave(this)) {
+			next.withoutQuorum = this.withoutQuorum;
+			next.becameFirst();
+		}
 	}
 
 	/**
@@ -361,8 +368,7 @@ final class Acquisition implements CallerQueues.Caller {
 	 */
 	boolean passOn(Grant grant) {
 		Acquisition next = this.context.callers().successor(this);
-		Grant passed = (next == null || next.doneWaiting) ? null
-				: grant.next(next.lease, next.options.atLeast(), this.quorum);
+		Grant passed = (next == null) ? null : grant.next(next.lease, next.options.atLeast(), this.quorum);
 		if (next == null || passed == null) {
 			return false;
 		}
@@ -372,8 +378,8 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	@Nullable LockWaiter waiter() {
-		Replies replies = (this.round != null) ? this.round.replies() : null;
-		return this.doneWaiting ? null : LockWaiter.of(this.options.name(), this.keys, elapsed(), replies);
+		Busy holder = (this.round != null) ? this.round.replies().holder() : null;
+		return this.doneWaiting ? null : LockWaiter.of(this.options.name(), this.keys, elapsed(), holder);
 	}
 
 	private Duration timeLeft() {

@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.List;
 
 import io.github.redlock.quorum.master.AcquireReply.Busy;
-import io.github.redlock.quorum.round.Replies;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,10 +39,9 @@ import org.jspecify.annotations.Nullable;
 public record LockWaiter(@Nullable String name, List<String> keys, Duration since, @Nullable String holder,
 		@Nullable Duration remaining, @Nullable Integer ahead) {
 
-	static LockWaiter of(@Nullable String name, List<String> keys, Duration since, @Nullable Replies replies) {
-		Busy holder = (replies != null) ? replies.holder() : null;
-		return (replies == null || holder == null) ? new LockWaiter(name, keys, since, null, null, null)
-				: new LockWaiter(name, keys, since, holder.instance(), holder.remaining(), replies.ahead());
+	static LockWaiter of(@Nullable String name, List<String> keys, Duration since, @Nullable Busy holder) {
+		return (holder == null) ? new LockWaiter(name, keys, since, null, null, null)
+				: new LockWaiter(name, keys, since, holder.instance(), holder.remaining(), holder.queue().ahead());
 	}
 
 }

@@ -229,10 +229,11 @@ local function slow_path(time)
       largest_ticket = math.max(largest_ticket, tonumber(call('zrange', queue, '-1', '-1', 'withscores')[2]))
     end
     if last > first and (held or reserved > 0) then
-      -- the free locks wait for the next request of the process, which follows within a second
+      -- the free locks wait for the next request of the process, which follows within RetrySchedule.POLL_INTERVAL
+      local poll_interval = 1000
       for i = first, last do
         if call('exists', KEYS[i]) == 0 and call('zrank', 'redlock:queue:' .. KEYS[i], process) == 0 then
-          reserve(KEYS[i], process, 1000 + full_reservation, 'blocked')
+          reserve(KEYS[i], process, poll_interval + full_reservation, 'blocked')
         end
       end
     end

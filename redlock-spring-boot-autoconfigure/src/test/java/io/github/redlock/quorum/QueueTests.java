@@ -81,6 +81,8 @@ class QueueTests implements InvocationHandler, Clocks {
 
 	private CompletableFuture<Boolean> released = CompletableFuture.completedFuture(true);
 
+	private CompletableFuture<Void> answered = CompletableFuture.completedFuture(null);
+
 	private boolean granting;
 
 	private @Nullable String holder;
@@ -112,22 +114,30 @@ class QueueTests implements InvocationHandler, Clocks {
 	}
 
 	@Test
-	void singleAttemptAsksTheMastersEvenIfAnotherCallerWaitsForAQuorum() {
+	void callerBehindOneThatFindsNoQuorumReportsThatWithoutAsking() {
 		QuorumLocks locks = locks(Runnable::run);
-		LockOptions once = new LockOptions(LEASE, Duration.ZERO);
-		CompletableFuture<Lease> waiting = acquire(locks);
-		Runnable nextRound = this.scheduled.get(this.scheduled.size() - 1);
-		this.holder = "another process";
-		assertThatExceptionOfType(CompletionException.class).isThrownBy(locks.acquireAsync(KEYS, once)::join)
-			.withCauseInstanceOf(LockBusyException.class)
-			.withMessageEndingWith("after 0 ms and 1 round");
+		acquire(locks);
+		this.calls.clear();
+		assertThatExceptionOfType(CompletionException.class).isThrownBy(singleAttempt(locks)::join)
+			.withCauseInstanceOf(QuorumUnavailableException.class)
+			.withMessageContaining("it is away");
+		assertThat(this.calls).as("a second ticket would change the order on the masters").isEmpty();
+	}
+
+	@Test
+	void missingQuorumDoesNotLookLikeABusyLockAfterTheFirstCallerHasLeft() {
+		QuorumLocks locks = locks(Runnable::run);
+		CompletableFuture<Lease> first = acquire(locks);
+		CompletableFuture<Lease> second = acquire(locks);
+		this.answered = new CompletableFuture<>();
+		first.cancel(false);
+		assertThatExceptionOfType(CompletionException.class).isThrownBy(singleAttempt(locks)::join)
+			.withCauseInstanceOf(QuorumUnavailableException.class);
 		this.granting = true;
-		Lease lease = locks.acquireAsync(KEYS, once).join();
-		assertThat(lease.isValid()).isTrue();
-		assertThat(waiting).isNotDone();
-		lease.close();
-		nextRound.run();
-		assertThat(waiting.join().isValid()).isTrue();
+		this.answered.complete(null);
+		assertThat(second).isCompleted();
+		assertThatExceptionOfType(CompletionException.class).isThrownBy(singleAttempt(locks)::join)
+			.withCauseInstanceOf(LockBusyException.class);
 	}
 
 	@Test
@@ -136,7 +146,7 @@ class QueueTests implements InvocationHandler, Clocks {
 		CompletableFuture<Lease> first = acquire(locks);
 		CompletableFuture<Lease> second = first.exceptionallyCompose((failure) -> {
 			this.granting = true;
-			return locks.acquireAsync(KEYS, new LockOptions(LEASE, Duration.ZERO));
+			return singleAttempt(locks);
 		});
 		this.nanos += 2 * WAIT.toNanos();
 		this.scheduled.get(this.scheduled.size() - 1).run();
@@ -344,6 +354,10 @@ class QueueTests implements InvocationHandler, Clocks {
 		return locks.acquireAsync(KEYS, new LockOptions(LEASE, WAIT));
 	}
 
+	private CompletableFuture<Lease> singleAttempt(QuorumLocks locks) {
+		return locks.acquireAsync(KEYS, new LockOptions(LEASE, Duration.ZERO));
+	}
+
 	private QuorumLocks locks(Executor callbacks) {
 		LockNode master = (LockNode) Proxy.newProxyInstance(LockNode.class.getClassLoader(),
 				new Class<?>[] { LockNode.class }, this);
@@ -396,7 +410,7 @@ class QueueTests implements InvocationHandler, Clocks {
 		}
 		this.calls.add(method.getName());
 		return switch (method.getName()) {
-			case "acquire" -> CompletableFuture.completedStage(new TimedReply(reply(), this.nanos / 1000));
+			case "acquire" -> this.answered.thenApply((now) -> new TimedReply(reply(), this.nanos / 1000));
 			case "release" -> this.released;
 			case "ping", "breakLock", "confirm", "extend" -> CompletableFuture.completedStage(true);
 			case "subscribe" -> subscribe(arguments);

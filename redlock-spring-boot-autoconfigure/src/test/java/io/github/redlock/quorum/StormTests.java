@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 import io.github.redlock.Lease;
+import io.github.redlock.LockBusyException;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -95,17 +96,40 @@ class StormTests {
 
 	@Test
 	void oldWaitersDoNotStarveNewCallers() {
-		QuorumLocks holder = this.world.process();
 		QuorumLocks locks = this.world.process();
-		LockOptions patient = ONCE.withWaitFor(Duration.ofMinutes(1));
+		waitForHeldKeys(locks, Duration.ofMinutes(1));
+		this.world.run(Duration.ofSeconds(5));
+		CompletableFuture<Lease> free = locks.acquireAsync(List.of("free"), ONCE.withWaitFor(Duration.ofMinutes(1)));
+		this.world.run(Duration.ofSeconds(2));
+		assertThat(free).isCompleted();
+	}
+
+	@Test
+	void waitersThatGiveUpTogetherLearnThatTheirLocksAreBusy() {
+		List<CompletableFuture<Lease>> waiters = waitForHeldKeys(this.world.process(), Duration.ofSeconds(5));
+		this.world.run(Duration.ofSeconds(6));
+		assertThat(waiters).map((waiter) -> waiter.handle((lease, failure) -> failure).getNow(null))
+			.filteredOn((failure) -> !(failure instanceof LockBusyException))
+			.isEmpty();
+	}
+
+	@Test
+	void waitersThatLeaveTogetherDoNotDelayNewCallers() {
+		QuorumLocks locks = this.world.process();
+		List<CompletableFuture<Lease>> waiters = waitForHeldKeys(locks, Duration.ofMinutes(1));
+		this.world.run(Duration.ofSeconds(3));
+		waiters.forEach((waiter) -> waiter.cancel(false));
+		CompletableFuture<Lease> free = locks.acquireAsync(List.of("free"), ONCE);
+		this.world.run(Duration.ofMillis(100));
+		assertThat(free).isCompleted();
+	}
+
+	private List<CompletableFuture<Lease>> waitForHeldKeys(QuorumLocks locks, Duration waitFor) {
+		QuorumLocks holder = this.world.process();
 		List<List<String>> keys = IntStream.range(0, 8000).mapToObj((i) -> List.of("held:" + i)).toList();
 		keys.forEach((key) -> holder.acquireAsync(key, ONCE.withAtLeast(Duration.ofMinutes(1)).withRenew(false)));
 		this.world.slowDownMaster(TIME_PER_REQUEST);
-		keys.forEach((key) -> locks.acquireAsync(key, patient));
-		this.world.run(Duration.ofSeconds(5));
-		CompletableFuture<Lease> free = locks.acquireAsync(List.of("free"), patient);
-		this.world.run(Duration.ofSeconds(2));
-		assertThat(free).isCompleted();
+		return keys.stream().map((key) -> locks.acquireAsync(key, ONCE.withWaitFor(waitFor))).toList();
 	}
 
 	private void inspectRepeatedly(QuorumLocks locks) {

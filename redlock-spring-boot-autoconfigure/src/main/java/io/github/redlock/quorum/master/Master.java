@@ -99,8 +99,7 @@ public final class Master implements MasterChannel.Listener {
 	/**
 	 * Create a master.
 	 * @param index its position in the quorum
-	 * @param overloaded returns whether this process requests more locks than the masters
-	 * can grant
+	 * @param overloaded returns whether the masters cannot keep up with this process
 	 */
 	public Master(int index, LockNode node, Duration nodeTimeout, Clocks clocks, EventLoop loop,
 			MasterObserver observer, BooleanSupplier overloaded) {
@@ -387,15 +386,12 @@ public final class Master implements MasterChannel.Listener {
 	/**
 	 * Withdraws a request that has not been sent yet.
 	 */
-	@FunctionalInterface
 	public interface Withdrawal {
 
-		/** For a request that is not waiting to be sent. */
 		Withdrawal NONE = () -> false;
 
 		/**
-		 * Withdraw the request.
-		 * @return whether it was still waiting, so that the master never receives it
+		 * Withdraw the request, and return whether the master will never receive it.
 		 */
 		boolean withdraw();
 

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.round.Quorum;
@@ -62,27 +63,33 @@ public final class Announcements {
 			return;
 		}
 		for (Master master : this.quorum.masters()) {
-			master.subscribe(this.process,
-					() -> this.callers.firsts().forEach((first) -> first.retries().ready(master)),
-					(key, ahead) -> this.callers.first(key)
-						.ifPresent((first) -> first.retries().announced(master, ahead)));
+			master.subscribe(this.process, () -> mayHaveMissed(master), (key, ahead) -> announced(master, key, ahead));
 		}
 		this.subscribed = true;
 	}
 
-	Timer.Cancellable subscribeToForeignHolder(List<String> keys, RetrySchedule retries) {
+	private void mayHaveMissed(Master master) {
+		this.callers.firsts().forEach((first) -> first.retries().ready(master));
+	}
+
+	private void announced(Master master, String key, int ahead) {
+		this.callers.first(key).ifPresent((first) -> first.retries().announced(master, ahead));
+	}
+
+	Timer.Cancellable subscribeToReleases(List<String> keys, Consumer<Master> mayBeFree) {
 		List<Timer.Cancellable> subscriptions = this.quorum.masters()
 			.stream()
-			.map((master) -> master.subscribeToReleases(keys, () -> retries.ready(master)))
+			.map((master) -> master.subscribeToReleases(keys, () -> mayBeFree.accept(master)))
 			.toList();
-		return () -> {
-			subscriptions.forEach(Timer.Cancellable::cancel);
-			this.foreignHolders.remove(keys);
-			this.foreignHolders.put(keys, this.quorum.clocks().nanoTime());
-			if (this.foreignHolders.size() > MAX_FOREIGN_HOLDERS) {
-				this.foreignHolders.remove(this.foreignHolders.keySet().iterator().next());
-			}
-		};
+		return () -> subscriptions.forEach(Timer.Cancellable::cancel);
+	}
+
+	void rememberForeignHolder(List<String> keys) {
+		this.foreignHolders.remove(keys);
+		this.foreignHolders.put(keys, this.quorum.clocks().nanoTime());
+		if (this.foreignHolders.size() > MAX_FOREIGN_HOLDERS) {
+			this.foreignHolders.remove(this.foreignHolders.keySet().iterator().next());
+		}
 	}
 
 	boolean hadForeignHolder(List<String> keys) {

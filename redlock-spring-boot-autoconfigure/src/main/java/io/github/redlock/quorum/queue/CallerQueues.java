@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
@@ -67,20 +66,7 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 	 * Return whether a caller is the first in all of its queues.
 	 */
 	public boolean isFirst(C caller) {
-		return !anyFirst(caller, (first) -> first != caller);
-	}
-
-	/**
-	 * Return whether the first one in any queue of a caller meets a condition.
-	 */
-	public boolean anyFirst(C caller, Predicate<C> condition) {
-		for (String key : caller.keys()) {
-			C first = at(key, 0);
-			if (first != null && condition.test(first)) {
-				return true;
-			}
-		}
-		return false;
+		return caller.keys().stream().allMatch((key) -> at(key, 0) == caller);
 	}
 
 	/**
@@ -98,7 +84,7 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 		return next;
 	}
 
-	Optional<C> first(String key) {
+	public Optional<C> first(String key) {
 		return Optional.ofNullable(at(key, 0));
 	}
 

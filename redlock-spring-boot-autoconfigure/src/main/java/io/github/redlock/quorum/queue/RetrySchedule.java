@@ -50,8 +50,11 @@ public final class RetrySchedule {
 
 	}
 
-	/** Limits the delay after a lost announcement, and also each back-off. */
-	private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
+	/**
+	 * The longest pause, since announcements can be lost. The masters reserve the free
+	 * keys of a blocked process for this long.
+	 */
+	private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
 	private final Quorum quorum;
 
@@ -67,7 +70,7 @@ public final class RetrySchedule {
 	private final BitSet ready = new BitSet();
 
 	/** The longest pause that the announcements since then allow. */
-	private Duration longestPause = MAX_PAUSE;
+	private Duration longestPause = POLL_INTERVAL;
 
 	private State state = State.PAUSING;
 
@@ -91,14 +94,12 @@ public final class RetrySchedule {
 	}
 
 	/**
-	 * Request the first round, unless a round is in progress.
-	 * @param mayPause whether to give a recent foreign holder time to acquire the lock
+	 * Request the first round. A recent foreign holder gets time to acquire the lock.
+	 * @param longest the maximum pause before it
 	 */
-	public void begin(boolean mayPause) {
-		if (this.state != State.IN_ROUND && this.state != State.ENDED) {
-			boolean pauses = mayPause && this.announcements.hadForeignHolder(this.keys);
-			requestRoundAfter(pauses ? this.quorum.nodeTimeout() : Duration.ZERO);
-		}
+	public void begin(Duration longest) {
+		boolean pauses = this.announcements.hadForeignHolder(this.keys);
+		requestRoundAfter(pauses ? Durations.min(this.quorum.nodeTimeout(), longest) : Duration.ZERO);
 	}
 
 	/**
@@ -106,7 +107,7 @@ public final class RetrySchedule {
 	 */
 	public void resetAnnouncements() {
 		this.ready.clear();
-		this.longestPause = MAX_PAUSE;
+		this.longestPause = POLL_INTERVAL;
 	}
 
 	/**
@@ -138,13 +139,13 @@ public final class RetrySchedule {
 
 	void backOff(Duration pause) {
 		this.state = State.PAUSING;
-		requestRoundAfter(Durations.min(pause, MAX_PAUSE));
+		requestRoundAfter(pause);
 	}
 
 	void awaitTurn(Duration pause, List<Master> granted, boolean foreignHolder) {
 		this.announcements.subscribe();
 		if (foreignHolder && this.foreignReleases == Timer.Cancellable.NONE) {
-			this.foreignReleases = this.announcements.subscribeToForeignHolder(this.keys, this);
+			this.foreignReleases = this.announcements.subscribeToReleases(this.keys, this::ready);
 		}
 		granted.forEach((master) -> this.ready.set(master.index()));
 		this.state = State.AWAITING_TURN;
@@ -178,13 +179,16 @@ public final class RetrySchedule {
 		return this.ready.cardinality() >= this.quorum.majority();
 	}
 
-	private void requestRoundAfter(Duration delay) {
+	private void requestRoundAfter(Duration expected) {
 		this.pause.cancel();
-		if (delay.isNegative() || delay.isZero()) {
+		if (expected.isNegative() || expected.isZero()) {
 			requestRound(false);
 			return;
 		}
-		this.pause = this.quorum.loop().scheduleForCaller(() -> requestRound(delay.equals(MAX_PAUSE)), delay);
+		// if nothing is expected to happen soon, the masters are merely polled
+		boolean poll = expected.compareTo(POLL_INTERVAL) >= 0;
+		Duration delay = poll ? POLL_INTERVAL : expected;
+		this.pause = this.quorum.loop().scheduleForCaller(() -> requestRound(poll), delay);
 		this.pauseEnd = this.quorum.clocks().nanoTime() + delay.toNanos();
 	}
 
@@ -199,7 +203,10 @@ public final class RetrySchedule {
 	public void end() {
 		this.state = State.ENDED;
 		this.pause.cancel();
-		this.foreignReleases.cancel();
+		if (this.foreignReleases != Timer.Cancellable.NONE) {
+			this.foreignReleases.cancel();
+			this.announcements.rememberForeignHolder(this.keys);
+		}
 	}
 
 	/**
@@ -210,7 +217,7 @@ public final class RetrySchedule {
 
 		/**
 		 * Request a round.
-		 * @param poll whether nothing but the maximum pause has caused it
+		 * @param poll whether it is only due because the poll interval has elapsed
 		 */
 		void request(boolean poll);
 

@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
@@ -204,28 +203,24 @@ public final class Replies {
 	}
 
 	/**
-	 * Return how many processes are ahead of this one: the median of all replies.
-	 */
-	public int ahead() {
-		List<Integer> numbers = sorted((reply) -> reply.queue().ahead());
-		return numbers.get((numbers.size() - 1) / 2);
-	}
-
-	/**
 	 * Return when a majority can grant the lock, according to the masters that have
 	 * voted: when the current leases and reservations have expired. A master that has not
 	 * replied yet may be free already.
 	 * @return the time from now, that of {@link ChronoUnit#FOREVER} if it is unknown
 	 */
 	public Duration majorityFreeAfter() {
-		List<Duration> ends = sorted((reply) -> (reply instanceof Granted) ? Duration.ZERO
-				: Objects.requireNonNullElse(reply.isRefusal() ? reply.remaining() : null, NEVER));
+		List<Duration> ends = Arrays.stream(this.replies)
+			.filter(Objects::nonNull)
+			.map(Replies::freeAfter)
+			.sorted()
+			.toList();
 		int needed = Math.min(this.quorum.majority() - missing(), votes());
 		return (votes() == 0) ? NEVER : ends.get(Math.max(needed, 1) - 1);
 	}
 
-	private <V extends Comparable<V>> List<V> sorted(Function<AcquireReply, V> value) {
-		return Arrays.stream(this.replies).filter(Objects::nonNull).map(value).sorted().toList();
+	private static Duration freeAfter(AcquireReply reply) {
+		Duration remaining = reply.isRefusal() ? reply.remaining() : null;
+		return (reply instanceof Granted) ? Duration.ZERO : Objects.requireNonNullElse(remaining, NEVER);
 	}
 
 	/**
@@ -250,7 +245,7 @@ public final class Replies {
 		Busy holder = holder();
 		if (verdict.isContended() && holder != null) {
 			return new LockBusyException("The lock on " + keys + " is " + holder
-					+ "; other processes ahead in the queue: " + ahead() + "; gave up " + tried, keys,
+					+ "; other processes ahead in the queue: " + holder.queue().ahead() + "; gave up " + tried, keys,
 					holder.instance());
 		}
 		Map<String, String> answers = answers("granted");

@@ -214,7 +214,7 @@ public final class Round {
 	 * End this round as lost, and release the granted locks, unless it has a verdict.
 	 */
 	public void abandonIfUndecided() {
-		decide(Verdict.NO_QUORUM);
+		decide(Verdict.ABANDONED);
 	}
 
 	/**
@@ -293,6 +293,13 @@ public final class Round {
 	 */
 	public CompletableFuture<?> allReplies() {
 		return this.allReplies;
+	}
+
+	/**
+	 * Return the future that {@link #begin()} returns.
+	 */
+	public CompletableFuture<Verdict> verdict() {
+		return this.verdict;
 	}
 
 	public Replies replies() {

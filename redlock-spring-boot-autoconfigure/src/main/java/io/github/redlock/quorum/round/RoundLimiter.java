@@ -71,20 +71,26 @@ public final class RoundLimiter {
 	/**
 	 * Begin a round, now or later.
 	 * @param since the time that orders waiting rounds, by the monotonic clock
-	 * @param round begins the round, and returns a future of its verdict; called even
-	 * after the timeout
+	 * @param round begins the round, and returns a future of its verdict
 	 * @param timeout how long the round may wait
-	 * @param onTimeout runs if the round has not begun by then
+	 * @param onTimeout runs if the round has not begun by then; it should cancel the
+	 * round
+	 * @return a handle to cancel the round and its timeout while it waits
 	 */
-	public void begin(long since, Supplier<CompletionStage<Verdict>> round, Duration timeout, Runnable onTimeout) {
+	public Timer.Cancellable begin(long since, Supplier<CompletionStage<Verdict>> round, Duration timeout,
+			Runnable onTimeout) {
 		if (this.running < this.limit && this.waiting.isEmpty()) {
 			this.running++;
 			run(round);
+			return Timer.Cancellable.NONE;
 		}
-		else {
-			Timer.Cancellable timer = this.loop.scheduleForCaller(onTimeout, timeout);
-			this.waiting.add(new WaitingRound(since, this.nextId++, round, timer));
-		}
+		WaitingRound next = new WaitingRound(since, this.nextId++, round,
+				this.loop.scheduleForCaller(onTimeout, timeout));
+		this.waiting.add(next);
+		return () -> {
+			next.timeout.cancel();
+			this.waiting.remove(next);
+		};
 	}
 
 	private void run(Supplier<CompletionStage<Verdict>> round) {
@@ -100,7 +106,7 @@ public final class RoundLimiter {
 		if (nanos > this.longestRound) {
 			this.limit = Math.max(MIN_LIMIT, this.limit - this.limit / DECREASE_DIVISOR);
 		}
-		else if (!this.waiting.isEmpty() && verdict != Verdict.NO_QUORUM) {
+		else if (!this.waiting.isEmpty() && verdict != Verdict.NO_QUORUM && verdict != Verdict.ABANDONED) {
 			this.limit = Math.min(MAX_LIMIT, this.limit + 1);
 		}
 		while (this.running < this.limit && !this.waiting.isEmpty()) {

@@ -53,8 +53,11 @@ public enum Verdict {
 	 */
 	MASTERS_UNSETTLED,
 
-	/** Too few masters voted in time, or the round was abandoned. */
-	NO_QUORUM;
+	/** Too few masters voted in time. */
+	NO_QUORUM,
+
+	/** The caller has left before the masters had decided. */
+	ABANDONED;
 
 	/**
 	 * Return whether a majority did not reply, may not vote, or disagrees on the time.

@@ -240,20 +240,14 @@ class WaitingBetweenRoundsTests implements Clocks {
 		RetrySchedule waiting = refused();
 		waiting.awaitTurn(LONG, List.of(), true);
 		waiting.end();
-		schedule().begin(true);
+		schedule().begin(LONG);
 		assertThat(this.asked).isZero();
 		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT);
+		schedule().begin(NODE_TIMEOUT.dividedBy(2));
+		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT.dividedBy(2));
 		this.nanos += Duration.ofSeconds(10).toNanos();
-		schedule().begin(true);
+		schedule().begin(LONG);
 		assertThat(this.asked).isOne();
-	}
-
-	@Test
-	void runsOneRoundAtATime() {
-		RetrySchedule waiting = refused();
-		beginRound(waiting);
-		waiting.begin(false);
-		assertThat(this.asked).isZero();
 	}
 
 	@Test
@@ -261,12 +255,11 @@ class WaitingBetweenRoundsTests implements Clocks {
 		RetrySchedule waiting = refused();
 		waiting.end();
 		announceAll(0);
-		waiting.begin(false);
 		assertThat(this.asked).isZero();
 	}
 
 	private void beginRound(RetrySchedule schedule) {
-		schedule.begin(false);
+		schedule.begin(Duration.ZERO);
 		this.asked = 0;
 	}
 

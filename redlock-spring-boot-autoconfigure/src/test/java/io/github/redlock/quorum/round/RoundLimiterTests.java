@@ -109,8 +109,20 @@ class RoundLimiterTests implements Clocks, Timer {
 		assertThat(this.expired).containsExactly(LOWEST_LIMIT + 2L);
 	}
 
-	private void begin(long since) {
-		this.limiter.begin(since, () -> {
+	@Test
+	void forgetsARoundThatIsCancelled() {
+		for (long i = 0; i < LOWEST_LIMIT; i++) {
+			begin(i);
+		}
+		begin(100).cancel();
+		assertThat(this.limiter.waiting()).isZero();
+		assertThat(this.cancelled).hasSize(1);
+		end(1);
+		assertThat(this.begun).doesNotContain(100L);
+	}
+
+	private Cancellable begin(long since) {
+		return this.limiter.begin(since, () -> {
 			this.begun.add(since);
 			CompletableFuture<Verdict> round = new CompletableFuture<>();
 			this.running.add(round);

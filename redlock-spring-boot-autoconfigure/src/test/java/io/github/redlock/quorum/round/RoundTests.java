@@ -77,7 +77,7 @@ class RoundTests implements Clocks {
 			round.abandonIfUndecided();
 			return begun;
 		});
-		assertThat(verdict).isCompletedWithValue(Verdict.NO_QUORUM);
+		assertThat(verdict).isCompletedWithValue(Verdict.ABANDONED);
 		assertThat(this.master.calls).isEmpty();
 	}
 
