@@ -188,7 +188,8 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	private void limiterTimedOut() {
-		if (this.round != null) {
+		// a lock that may be free must not look busy
+		if (this.round != null && !mayWinSoon(this.round.verdict().join(), this.round.replies())) {
 			giveUp(this.round);
 		}
 		else {
@@ -346,7 +347,7 @@ final class Acquisition implements CallerQueues.Caller {
 	void leave() {
 		for (Acquisition next : this.context.callers().leave(this)) {
 			next.withoutQuorum = this.withoutQuorum;
-			next.becameFirst();
+			next.orFail(next::becameFirst);
 		}
 	}
 
@@ -368,7 +369,7 @@ final class Acquisition implements CallerQueues.Caller {
 	 */
 	boolean passOn(Grant grant) {
 		Acquisition next = this.context.callers().successor(this);
-		Grant passed = (next == null) ? null : grant.next(next.lease, next.options.atLeast(), this.quorum);
+		Grant passed = (next != null) ? grant.next(next.lease, next.options.atLeast(), this.quorum) : null;
 		if (next == null || passed == null) {
 			return false;
 		}

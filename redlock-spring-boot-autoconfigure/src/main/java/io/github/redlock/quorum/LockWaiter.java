@@ -40,8 +40,9 @@ public record LockWaiter(@Nullable String name, List<String> keys, Duration sinc
 		@Nullable Duration remaining, @Nullable Integer ahead) {
 
 	static LockWaiter of(@Nullable String name, List<String> keys, Duration since, @Nullable Busy holder) {
-		return (holder == null) ? new LockWaiter(name, keys, since, null, null, null)
-				: new LockWaiter(name, keys, since, holder.instance(), holder.remaining(), holder.queue().ahead());
+		return (holder != null)
+				? new LockWaiter(name, keys, since, holder.instance(), holder.remaining(), holder.queue().ahead())
+				: new LockWaiter(name, keys, since, null, null, null);
 	}
 
 }

@@ -39,6 +39,7 @@ import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.NotAsked;
+import io.github.redlock.quorum.master.AcquireReply.Reserved;
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.QueueState;
 import io.github.redlock.quorum.master.TimedReply;
@@ -84,6 +85,8 @@ class QueueTests implements InvocationHandler, Clocks {
 	private CompletableFuture<Void> answered = CompletableFuture.completedFuture(null);
 
 	private boolean granting;
+
+	private boolean reserved;
 
 	private @Nullable String holder;
 
@@ -138,6 +141,22 @@ class QueueTests implements InvocationHandler, Clocks {
 		assertThat(second).isCompleted();
 		assertThatExceptionOfType(CompletionException.class).isThrownBy(singleAttempt(locks)::join)
 			.withCauseInstanceOf(LockBusyException.class);
+	}
+
+	@Test
+	void singleAttemptWhoseExtraRoundCannotBeginDoesNotReportABusyLock() {
+		QuorumLocks locks = locks(Runnable::run);
+		this.reserved = true;
+		CompletableFuture<Lease> once = singleAttempt(locks);
+		this.answered = new CompletableFuture<>();
+		for (int i = 0; i < 100; i++) {
+			locks.acquireAsync(List.of("other " + i), new LockOptions(LEASE, WAIT));
+		}
+		announce();
+		this.scheduled.get(this.scheduled.size() - 1).run();
+		assertThat(once).failsWithin(Duration.ZERO)
+			.withThrowableThat()
+			.withCauseInstanceOf(QuorumUnavailableException.class);
 	}
 
 	@Test
@@ -421,6 +440,9 @@ class QueueTests implements InvocationHandler, Clocks {
 	private AcquireReply reply() {
 		if (this.granting) {
 			return new Granted(1000);
+		}
+		if (this.reserved) {
+			return new Reserved(LEASE, 0, QueueState.NONE);
 		}
 		return (this.holder != null) ? new Busy(null, 0, this.holder, QueueState.NONE, null)
 				: new NotAsked("it is away", Duration.ZERO);

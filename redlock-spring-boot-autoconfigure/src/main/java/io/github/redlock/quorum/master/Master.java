@@ -229,7 +229,7 @@ public final class Master implements MasterChannel.Listener {
 		}
 		NotSentException failure = new NotSentException(suspensionReason(), silence());
 		this.loop.execute(() -> callback.accept(null, failure));
-		return Withdrawal.NONE;
+		return () -> false;
 	}
 
 	// longer than the lease, to cover steps of the master's clock too small to detect
@@ -386,9 +386,8 @@ public final class Master implements MasterChannel.Listener {
 	/**
 	 * Withdraws a request that has not been sent yet.
 	 */
+	@FunctionalInterface
 	public interface Withdrawal {
-
-		Withdrawal NONE = () -> false;
 
 		/**
 		 * Withdraw the request, and return whether the master will never receive it.

@@ -17,7 +17,6 @@
 package io.github.redlock.quorum.round;
 
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
@@ -42,9 +41,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The lock of one owner on all masters. It is requested from all of them at the same
  * time, in one round of Redlock. The round ends as soon as a majority has granted the
- * lock and confirmed its fencing token, or no longer can. It does not wait long for slow
- * masters that could decide a split vote. If it is won, the lock has fencing tokens to
- * issue, is restored on masters that lack it, and is finally released.
+ * lock and confirmed its fencing token, or can no longer grant it. It does not wait long
+ * for slow masters that could decide a split vote. If it is won, the lock has fencing
+ * tokens to issue, is restored on masters that lack it, and is finally released.
  *
  * @see <a href="https://redis.io/docs/latest/develop/use/patterns/distributed-locks/">The
  * Redlock algorithm</a>
@@ -68,7 +67,7 @@ public final class Round {
 	private final CompletableFuture<@Nullable Void> allReplies = new CompletableFuture<>();
 
 	/** By master, withdraws the request for the lock, until it has a reply. */
-	private final Withdrawal[] requests;
+	private final @Nullable Withdrawal[] requests;
 
 	/** By master, the unanswered requests that may acquire the lock. */
 	private final int[] unanswered;
@@ -96,8 +95,7 @@ public final class Round {
 		this.proposal = proposal;
 		this.splitTimeout = splitTimeout;
 		this.replies = new Replies(quorum);
-		this.requests = new Withdrawal[quorum.size()];
-		Arrays.fill(this.requests, Withdrawal.NONE);
+		this.requests = new @Nullable Withdrawal[quorum.size()];
 		this.unanswered = new int[quorum.size()];
 	}
 
@@ -110,7 +108,7 @@ public final class Round {
 		for (Master master : this.quorum.masters()) {
 			this.unanswered[master.index()]++;
 			this.requests[master.index()] = master.acquire(this.request, this.proposal, (reply) -> {
-				this.requests[master.index()] = Withdrawal.NONE;
+				this.requests[master.index()] = null;
 				answered(master, reply);
 			});
 		}
@@ -229,13 +227,15 @@ public final class Round {
 		return new QuorumCall(this.quorum, (master, answer) -> {
 			AcquireReply reply = this.replies.of(master);
 			int index = master.index();
-			if (this.requests[index].withdraw() && this.unanswered[index] == 1) {
-				// no other request can reach the master
+			boolean repaired = this.repairs.containsKey(master);
+			Withdrawal waiting = this.requests[index];
+			if (waiting != null && waiting.withdraw() && !repaired) {
+				// no request of this owner has reached the master
 				answer.accept(true);
 				return;
 			}
 			boolean refused = reply != null && reply.isRefusal();
-			boolean mayHold = !(reply instanceof NotAsked || refused) || this.repairs.containsKey(master);
+			boolean mayHold = !(reply instanceof NotAsked || refused) || repaired;
 			// if a master does not answer, it removes this process from the queue itself
 			boolean leavesQueue = refused && !stayQueued && !master.isSuspended();
 			if (!mayHold && !leavesQueue) {
@@ -243,8 +243,8 @@ public final class Round {
 				return;
 			}
 			// after a repair, a lock does not show which of the requests has arrived
-			int unanswered = (this.unanswered[index] > 0 && this.repairs.containsKey(master))
-					? LockNode.ALWAYS_TOMBSTONE : this.unanswered[index];
+			int unanswered = (this.unanswered[index] > 0 && repaired) ? LockNode.ALWAYS_TOMBSTONE
+					: this.unanswered[index];
 			master.release(this.request, unanswered, stayQueued, (held) -> {
 				released(master, held);
 				answer.accept((held != null) ? Boolean.TRUE : null);

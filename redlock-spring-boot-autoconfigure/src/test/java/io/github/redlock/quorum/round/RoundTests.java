@@ -18,6 +18,7 @@ package io.github.redlock.quorum.round;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -208,6 +209,28 @@ class RoundTests implements Clocks {
 		this.master.repaired.complete(new Granted(1));
 		this.loop.submit(round::release);
 		assertThat(this.master.calls).containsExactly("acquire", "repair", "release " + Integer.MAX_VALUE);
+	}
+
+	@Test
+	void releasesALockThatARepairHasRestoredBeforeTheRequestWasSent() {
+		Round round = round(quorum(List.of(this.master, granting(), granting())), REQUEST);
+		Master backlogged = this.masters.get(0);
+		this.loop.execute(() -> backlogged.confirm(REQUEST, 1, Master.IGNORED));
+		acquire(backlogged);
+		this.loop.submit(round::begin);
+		this.loop.execute(() -> {
+			round.repair(backlogged, REQUEST.lease()).thenRun(round::release);
+			// fills the message, so that the request for the lock keeps waiting
+			backlogged.confirm(new LockRequest(Collections.nCopies(64, "b"), "other", REQUEST.lease()), 1,
+					Master.IGNORED);
+		});
+		this.master.repaired.complete(new Granted(1));
+		this.master.confirmed.complete(true);
+		assertThat(this.master.calls).containsOnlyOnce("acquire")
+			.contains("repair")
+			.last()
+			.asString()
+			.startsWith("release");
 	}
 
 	@Test
