@@ -310,9 +310,11 @@ local function slow_path(time)
   -- notified of their position, or only the first one if this process is still waiting.
   local function update_queue(lock, process, ticket, stay_queued, released)
     local queue = 'redlock:queue:' .. lock
-    if stay_queued and released and ticket ~= '0' then
-      enter_queue(lock, process, ticket)
-    elseif not stay_queued and tonumber(call('zscore', queue, process) or math.huge) <= tonumber(ticket) then
+    if stay_queued then
+      if released and ticket ~= '0' then
+        enter_queue(lock, process, ticket)
+      end
+    elseif tonumber(call('zscore', queue, process) or math.huge) <= tonumber(ticket) then
       call('zrem', queue, process)
     end
     local head, second = unpack(call('zrange', queue, '0', '1'))
@@ -320,11 +322,15 @@ local function slow_path(time)
     if not head or call('exists', lock) == 1 or (not released and is_reserved_for(lock, head)) then
       return
     end
-    if not (stay_queued and head == process) then
+    if stay_queued then
+      if head ~= process then
+        announce(lock, head, 0)
+      end
+    else
       announce(lock, head, 0)
-    end
-    if second and not stay_queued then
-      announce(lock, second, 1)
+      if second then
+        announce(lock, second, 1)
+      end
     end
   end
 
