@@ -88,7 +88,7 @@ final class Acquisition implements CallerQueues.Caller {
 	/** The ticket for the queues of the masters, the same in all rounds, or zero. */
 	private long ticket;
 
-	/** The last round if it found no quorum, at first that of the previous caller. */
+	/** The last round, if it found no quorum. Inherited from the previous caller. */
 	private @Nullable Round withoutQuorum;
 
 	/** Whether the caller no longer waits. A holder stays in the queues. */
@@ -167,7 +167,7 @@ final class Acquisition implements CallerQueues.Caller {
 		}
 	}
 
-	// an outage must not look like a busy lock
+	// reports an outage that a caller ahead has found, which would look like a busy lock
 	private void queueingTimedOut() {
 		this.keys.stream()
 			.flatMap((key) -> this.context.callers().first(key).map((first) -> first.withoutQuorum).stream())
@@ -209,7 +209,7 @@ final class Acquisition implements CallerQueues.Caller {
 				: CompletableFuture.completedStage(Verdict.ABANDONED);
 	}
 
-	// has a new owner, and proposes a token greater than all that masters have reported
+	// each round has a new owner, and proposes a token above all that were reported
 	private Round nextRound() {
 		if (this.round != null) {
 			this.largestToken = Math.max(this.largestToken, this.round.replies().max(AcquireReply::token));
@@ -317,7 +317,7 @@ final class Acquisition implements CallerQueues.Caller {
 			leaveMasterQueues();
 		}
 		else if (successor.ticket == 0) {
-			// greater, so that a late message of this caller does not remove it
+			// 1 us later, so that a late release with this ticket does not remove it
 			successor.ticket = this.ticket + 1;
 		}
 	}

@@ -72,7 +72,7 @@ final class HeldLease implements Lease {
 
 	private volatile QuorumObserver.Holding observation = QuorumObserver.Holding.NONE;
 
-	// the writes of this and all further fields are guarded by this
+	// the monitor of the lease guards the writes of all further fields
 	private volatile State state = State.HELD;
 
 	private volatile LockOptions options;

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options of a lock, such as its lease and the time to wait for it.
  *
- * @param lease how long a master keeps the lock unless it is renewed; {@link #leaseAfter}
- * adapts it to {@code atLeast} and {@code maxHold}
+ * @param lease how long the lock lasts unless it is renewed; {@link #leaseAfter} adapts
+ * it to {@code atLeast} and {@code maxHold}
  * @param waitFor how long to wait for the lock; zero does not wait for a holder
  * @param renew whether to renew the lease until it is closed
  * @param atLeast the minimum time the lock is held, even if it is closed earlier

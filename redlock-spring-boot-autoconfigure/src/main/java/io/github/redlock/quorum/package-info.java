@@ -40,11 +40,11 @@
  * process ({@link io.github.redlock.quorum.queue}).
  * <li>It begins a {@link io.github.redlock.quorum.round.Round}: all masters are asked at
  * the same time, and a majority decides. Under load, the round first waits for a
- * {@link io.github.redlock.quorum.round.RoundLimiter}, and its requests for the channel
- * of each {@link io.github.redlock.quorum.master.Master}. If the lock is held elsewhere,
- * the masters put this process into their queues. The next round begins when a majority
- * announces that the lock is free and this process is the first, or after a second at the
- * latest ({@link io.github.redlock.quorum.queue.RetrySchedule}).
+ * {@link io.github.redlock.quorum.round.RoundLimiter}, and its requests wait in the
+ * channel of each {@link io.github.redlock.quorum.master.Master}. If the lock is held
+ * elsewhere, the masters put this process into their queues. The next round begins when a
+ * majority announces that the lock is free and this process is the first, or after a
+ * second at the latest ({@link io.github.redlock.quorum.queue.RetrySchedule}).
  * <li>A won round becomes a {@code HeldLease}. Its {@code LeaseKeeper} extends the lock
  * on all masters every third of the lease. At the end, it releases the lock or passes it
  * to the next caller in this process.

@@ -140,8 +140,8 @@ public final class Master implements MasterChannel.Listener {
 
 	/**
 	 * Restore a lock on this master, which lacks it: acquire it again, regardless of the
-	 * queues, and with the same fencing token. A master that does not vote refuses. It
-	 * would count at the next renewal, but may have lost a grant to another owner.
+	 * queues, and with the same fencing token. A master that does not vote refuses, since
+	 * it may have forgotten a grant to another owner.
 	 */
 	public void repair(LockRequest request, long token, Consumer<AcquireReply> callback) {
 		LockRequest again = request.withTicket(0).withTokens(0);

@@ -201,7 +201,7 @@ public final class ObservedClock {
 	}
 
 	/**
-	 * Increase the expected offset, since the monotonic clock has stood still since the
+	 * Increase the expected offset, because the monotonic clock has stood still after the
 	 * last reply.
 	 * @param suspension for how long it stood still
 	 */

@@ -29,7 +29,8 @@
  * ({@link io.github.redlock.quorum.queue.Announcements}).
  * <li>{@link io.github.redlock.quorum.queue.RetrySchedule} begins the next round once a
  * majority is <b>ready</b>: each has announced that this process is next, or has granted
- * the last round.
+ * the last round. A new subscription counts, too, since an announcement may have been
+ * missed.
  * <li>Otherwise, the round begins after a <b>pause</b>: until the lease expires, and at
  * most a second. After an announcement, it is one node timeout for this process and for
  * each one ahead.
@@ -38,10 +39,11 @@
  * place. Each further one has half the time.
  * <li>A first process that also waits for another key is <b>blocked</b>. Each of its
  * requests reserves its free keys until the next one is due, or it would starve.
- * <li>If callers have queued in the process, the lock passes from caller to caller. Their
- * fencing tokens come from a <b>token range</b> that the round has obtained. At the end
- * of this <b>batch</b> ({@link io.github.redlock.quorum.round.Grant}), the lock is
- * released. Then the next caller asks the masters, behind the processes that wait there.
+ * <li>If callers had queued when the round began, the lock passes from one to its
+ * successor, the next caller for the same keys. Their fencing tokens come from a <b>token
+ * range</b> that the round has obtained. At the end of this <b>batch</b>
+ * ({@link io.github.redlock.quorum.round.Grant}), the lock is released. Then the next
+ * caller asks the masters, behind the processes that wait there.
  * <li>A caller that gives up <b>leaves</b> the queues, or passes its place on to the next
  * caller for the same key.
  * </ol>

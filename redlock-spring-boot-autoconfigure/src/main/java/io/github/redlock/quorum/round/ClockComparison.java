@@ -31,9 +31,9 @@ import io.github.redlock.quorum.time.Moment;
 /**
  * Finds out whose clock was set. If the machine of this process was suspended, its
  * monotonic clock stood still, and all wall clocks seem to have made the same step. The
- * majority is therefore right: that of the masters or, if they are divided, that which
- * includes the wall clock of this process. If that clock stood still as well, the leases
- * of this process have aged without its notice, which is corrected here.
+ * majority of the masters is therefore right. If they are divided, the wall clock of this
+ * process breaks the tie. If that clock stood still as well, the leases of this process
+ * have aged unnoticed, which is corrected here.
  */
 final class ClockComparison {
 

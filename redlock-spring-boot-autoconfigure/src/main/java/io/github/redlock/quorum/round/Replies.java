@@ -206,7 +206,7 @@ public final class Replies {
 	 * Return when a majority can grant the lock, according to the masters that have
 	 * voted: when the current leases and reservations have expired. A master that has not
 	 * replied yet may be free already.
-	 * @return the time from now, that of {@link ChronoUnit#FOREVER} if it is unknown
+	 * @return the time from now, or the longest duration if it is unknown
 	 */
 	public Duration majorityFreeAfter() {
 		List<Duration> ends = Arrays.stream(this.replies)

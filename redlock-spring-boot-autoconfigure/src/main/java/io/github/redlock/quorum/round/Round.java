@@ -198,7 +198,7 @@ public final class Round {
 	private void decide(Verdict decision) {
 		try {
 			if (!this.verdict.isDone() && decision != Verdict.WON) {
-				// without a quorum, leave the queues, so that others can have the lock
+				// only a process that has lost to other callers keeps its place
 				release(decision.isContended());
 			}
 		}

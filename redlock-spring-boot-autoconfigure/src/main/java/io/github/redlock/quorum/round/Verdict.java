@@ -60,7 +60,7 @@ public enum Verdict {
 	ABANDONED;
 
 	/**
-	 * Return whether a majority did not reply, may not vote, or disagrees on the time.
+	 * Return whether no majority has voted, or none agrees on the time.
 	 */
 	public boolean isWithoutQuorum() {
 		return this == NO_QUORUM || this == MASTERS_UNSETTLED || this == CLOCKS_DIFFER;

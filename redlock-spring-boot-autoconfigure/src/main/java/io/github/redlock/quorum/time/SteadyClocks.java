@@ -17,10 +17,10 @@
 package io.github.redlock.quorum.time;
 
 /**
- * Measures elapsed time by whichever clock of this process shows more. It follows the
- * monotonic clock, and adds the time that this clock has skipped: each gain of the wall
- * clock, as after a suspension. What has expired by one reading has therefore expired by
- * all later ones, even if the wall clock is set back. Thread-safe.
+ * Measures elapsed time, including suspensions of the machine. It follows the monotonic
+ * clock, and adds the time that this clock has skipped: each gain of the wall clock, as
+ * after a suspension. What has expired by one reading has therefore expired by all later
+ * ones, even if the wall clock is set back. Thread-safe.
  */
 public final class SteadyClocks implements Clocks {
 
