@@ -316,7 +316,7 @@ final class Acquisition implements CallerQueues.Caller {
 		if (successor == null || this.keys.size() > 1) {
 			leaveMasterQueues();
 		}
-		else if (successor.ticket == 0) {
+		else {
 			// 1 us later, so that a late release with this ticket does not remove it
 			successor.ticket = this.ticket + 1;
 		}

@@ -36,20 +36,6 @@ import io.github.redlock.quorum.time.Timer;
  */
 public final class RetrySchedule {
 
-	private enum State {
-
-		/** The end of the pause begins the next round. */
-		PAUSING,
-
-		/** The end of the pause or a ready majority begins it. */
-		AWAITING_TURN,
-
-		IN_ROUND,
-
-		ENDED
-
-	}
-
 	/**
 	 * The longest pause, since announcements can be lost. The masters reserve the free
 	 * keys of a blocked process for this long.
@@ -72,7 +58,8 @@ public final class RetrySchedule {
 	/** The longest pause that the announcements since then allow. */
 	private Duration longestPause = POLL_INTERVAL;
 
-	private State state = State.PAUSING;
+	/** Whether announcements can end the current pause. A back-off ignores them. */
+	private boolean awaitingTurn;
 
 	private Timer.Cancellable foreignReleases = Timer.Cancellable.NONE;
 
@@ -138,7 +125,7 @@ public final class RetrySchedule {
 	}
 
 	void backOff(Duration pause) {
-		this.state = State.PAUSING;
+		this.awaitingTurn = false;
 		requestRoundAfter(pause);
 	}
 
@@ -148,15 +135,14 @@ public final class RetrySchedule {
 			this.foreignReleases = this.announcements.subscribeToReleases(this.keys, this::ready);
 		}
 		granted.forEach((master) -> this.ready.set(master.index()));
-		this.state = State.AWAITING_TURN;
+		this.awaitingTurn = true;
 		requestRoundAfter(isNext() ? Duration.ZERO : Durations.min(pause, this.longestPause));
 	}
 
 	void announced(Master master, int ahead) {
 		// the processes ahead may have crashed, or other masters may be down
 		this.longestPause = Durations.min(this.longestPause, this.quorum.nodeTimeout().multipliedBy(ahead + 1L));
-		if (this.state == State.AWAITING_TURN
-				&& this.longestPause.toNanos() < this.pauseEnd - this.quorum.clocks().nanoTime()) {
+		if (this.awaitingTurn && this.longestPause.toNanos() < this.pauseEnd - this.quorum.clocks().nanoTime()) {
 			requestRoundAfter(this.longestPause);
 		}
 		if (ahead == 0) {
@@ -170,7 +156,7 @@ public final class RetrySchedule {
 	 */
 	void ready(Master master) {
 		this.ready.set(master.index());
-		if (this.state == State.AWAITING_TURN && isNext()) {
+		if (this.awaitingTurn && isNext()) {
 			requestRoundAfter(Duration.ZERO);
 		}
 	}
@@ -193,7 +179,7 @@ public final class RetrySchedule {
 	}
 
 	private void requestRound(boolean poll) {
-		this.state = State.IN_ROUND;
+		this.awaitingTurn = false;
 		this.round.request(poll);
 	}
 
@@ -201,7 +187,7 @@ public final class RetrySchedule {
 	 * Begin no further round.
 	 */
 	public void end() {
-		this.state = State.ENDED;
+		this.awaitingTurn = false;
 		this.pause.cancel();
 		if (this.foreignReleases != Timer.Cancellable.NONE) {
 			this.foreignReleases.cancel();
