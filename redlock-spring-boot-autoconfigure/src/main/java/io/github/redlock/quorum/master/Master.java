@@ -28,7 +28,6 @@ import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 
-import io.github.redlock.KeyRules;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.NewMaster;
 import io.github.redlock.quorum.master.AcquireReply.NotAsked;
@@ -43,9 +42,8 @@ import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One master as this process knows it. After several requests in a row without an answer,
- * it is suspended until it answers again: it takes no part in rounds or renewals, so that
- * no requests pile up.
+ * One master as this process knows it. While it does not answer, or falls far behind, it
+ * is suspended: it takes no part in rounds or renewals, so that no requests pile up.
  * <p>
  * The callback of a request runs later on the event loop, with the answer or after a
  * timeout of the {@link MasterChannel}. If the answer is late, it runs a second time. A
@@ -247,23 +245,16 @@ public final class Master implements MasterChannel.Listener {
 	}
 
 	private static AcquireReply toReply(Throwable failure) {
+		String reason = OutageLogger.describe(failure);
 		if (failure instanceof NotSentException notSent) {
-			return new NotAsked(describe(failure), notSent.silence);
+			return new NotAsked(reason, notSent.silence);
 		}
 		if (failure instanceof TimeoutException) {
-			return new Unknown(describe(failure), Condition.HUNG);
+			return new Unknown(reason, Condition.HUNG);
 		}
 		return (Futures.unwrap(failure) instanceof ErrorReplyException error)
-				? new Unknown("failed: " + describe(failure), Condition.FAILING, !error.isWriteRejected())
-				: new Unknown("failed: " + describe(failure), Condition.UNREACHABLE);
-	}
-
-	private static String describe(Throwable failure) {
-		Throwable cause = failure;
-		while (cause.getCause() != null) {
-			cause = cause.getCause();
-		}
-		return KeyRules.printable((cause.getMessage() != null) ? cause.getMessage() : cause.getClass().getSimpleName());
+				? new Unknown("failed: " + reason, Condition.FAILING, !error.isWriteRejected())
+				: new Unknown("failed: " + reason, Condition.UNREACHABLE);
 	}
 
 	@Override
@@ -273,14 +264,14 @@ public final class Master implements MasterChannel.Listener {
 			this.votingRight.observe(timed, sent, received);
 		}
 		if (failure == null) {
-			answered();
+			answered(sent);
 		}
 		else if (ErrorReplyException.isAnswer(failure)) {
-			answered();
-			logOutage("refuses locks", describe(failure));
+			answered(sent);
+			logOutage("refuses locks", OutageLogger.describe(failure));
 		}
 		else {
-			this.lastFailure = describe(failure);
+			this.lastFailure = OutageLogger.describe(failure);
 			missed();
 		}
 	}
@@ -288,18 +279,23 @@ public final class Master implements MasterChannel.Listener {
 	@Override
 	public void missed() {
 		this.silentSince = (this.misses > 0) ? this.silentSince : this.clocks.nanoTime();
-		boolean tolerated = ++this.misses < MISSES_TO_SUSPEND || silence().compareTo(TOLERATED_SILENCE) < 0;
-		if (!tolerated && !this.suspended && !this.closed) {
+		this.misses++;
+		if ((isSilent() || this.channel.isBacklogged()) && !this.suspended && !this.closed) {
 			this.suspended = true;
 			logOutage("is suspended", suspensionReason());
 			this.channel.clear(suspensionReason());
 		}
 	}
 
-	private void answered() {
+	private boolean isSilent() {
+		return this.misses >= MISSES_TO_SUSPEND && silence().compareTo(TOLERATED_SILENCE) >= 0;
+	}
+
+	private void answered(long sent) {
+		this.channel.acknowledge(sent);
 		this.misses = 0;
 		this.lastFailure = null;
-		if (this.suspended) {
+		if (this.suspended && !this.channel.isBacklogged()) {
 			this.suspended = false;
 			this.pendingReleases.retry();
 		}
@@ -310,7 +306,7 @@ public final class Master implements MasterChannel.Listener {
 	}
 
 	private String suspensionReason() {
-		String reason = "no answer for " + silence().toMillis() + " ms";
+		String reason = isSilent() ? "no answer for " + silence().toMillis() + " ms" : "too many answers are overdue";
 		return (this.lastFailure != null) ? reason + ", last failure: " + this.lastFailure : reason;
 	}
 
@@ -331,7 +327,8 @@ public final class Master implements MasterChannel.Listener {
 	 */
 	public void maintain() {
 		if (this.suspended) {
-			this.node.ping().whenComplete((pong, failure) -> this.loop.execute(() -> pinged(failure)));
+			long sent = this.clocks.nanoTime();
+			this.node.ping().whenComplete((pong, failure) -> this.loop.execute(() -> pinged(sent, failure)));
 			return;
 		}
 		this.pendingReleases.retry();
@@ -344,12 +341,12 @@ public final class Master implements MasterChannel.Listener {
 		}
 	}
 
-	private void pinged(@Nullable Throwable failure) {
-		if (failure == null || ErrorReplyException.isAnswer(failure)) {
-			answered();
+	private void pinged(long sent, @Nullable Throwable failure) {
+		if (ErrorReplyException.isAnswer(failure)) {
+			answered(sent);
 		}
 		else if (this.suspended) {
-			this.lastFailure = describe(failure);
+			this.lastFailure = OutageLogger.describe(failure);
 		}
 	}
 

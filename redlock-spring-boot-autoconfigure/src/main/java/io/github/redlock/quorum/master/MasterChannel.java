@@ -53,6 +53,9 @@ final class MasterChannel {
 	/** Divides the node timeout into the intervals at which timeouts are checked. */
 	private static final int CHECKS_PER_TIMEOUT = 5;
 
+	/** Far more than a master has overdue that is merely late, but keeps up. */
+	private static final int MAX_OVERDUE = 256;
+
 	private final LockNode node;
 
 	private final long nodeTimeout;
@@ -73,6 +76,9 @@ final class MasterChannel {
 	private final RequestQueue<Request<?>> waiting = new RequestQueue<>((request) -> request.keys);
 
 	private final Deque<Message> unanswered = new ArrayDeque<>();
+
+	/** When the messages were sent that have timed out, but may still be executed. */
+	private final Deque<Long> overdue = new ArrayDeque<>();
 
 	private boolean unlimited;
 
@@ -127,6 +133,24 @@ final class MasterChannel {
 
 	private void drop(String reason, Predicate<Request<?>> condition) {
 		this.waiting.removeWhile(condition, (request) -> request.fail(new NotSentException(reason, Duration.ZERO)));
+	}
+
+	/**
+	 * Return whether the master falls further and further behind. Messages that time out
+	 * make room in the window, so the window does not limit them.
+	 */
+	boolean isBacklogged() {
+		return this.overdue.size() >= MAX_OVERDUE;
+	}
+
+	/**
+	 * Record an answer. As in TCP, it acknowledges all earlier messages, too.
+	 * @param sent when its request was sent, by the monotonic clock
+	 */
+	void acknowledge(long sent) {
+		while (!this.overdue.isEmpty() && this.overdue.peek() - sent <= 0) {
+			this.overdue.remove();
+		}
 	}
 
 	/**
@@ -224,8 +248,10 @@ final class MasterChannel {
 			this.congestion.slowDown();
 		}
 		while (timeLeftAtLastCheck() <= 0) {
+			Message late = this.unanswered.remove();
+			this.overdue.add(late.sent);
 			this.listener.missed();
-			this.unanswered.remove().timeOut();
+			late.timeOut();
 		}
 		this.awakeClock.tick(this.clocks.nanoTime());
 		scheduleCheck();

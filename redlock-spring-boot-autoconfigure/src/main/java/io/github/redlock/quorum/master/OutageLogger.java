@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 
+import io.github.redlock.KeyRules;
 import io.github.redlock.quorum.time.Clocks;
 
 /**
@@ -88,6 +89,14 @@ public final class OutageLogger {
 	 */
 	boolean isQuiet() {
 		return !this.warned.isEmpty() && this.clocks.nanoTime() - this.lastFailure >= QUIET.toNanos();
+	}
+
+	static String describe(Throwable failure) {
+		Throwable cause = failure;
+		while (cause.getCause() != null) {
+			cause = cause.getCause();
+		}
+		return KeyRules.printable((cause.getMessage() != null) ? cause.getMessage() : cause.getClass().getSimpleName());
 	}
 
 }
