@@ -75,6 +75,11 @@ final class PausedWorld implements InvocationHandler, Clocks {
 
 	private Duration wallAhead = Duration.ZERO;
 
+	private Duration stepPerReply = Duration.ZERO;
+
+	/** How far the clock of the master is ahead. */
+	private Duration masterAhead = Duration.ZERO;
+
 	private Duration renewalDelay = Duration.ZERO;
 
 	private Duration timePerRequest = Duration.ZERO;
@@ -93,6 +98,10 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	private boolean fastMasterCrashed;
 
 	private int requests;
+
+	private int inspections;
+
+	private int quarantines;
 
 	private long reads;
 
@@ -175,6 +184,10 @@ final class PausedWorld implements InvocationHandler, Clocks {
 		this.wallAhead = ahead;
 	}
 
+	void setMasterClockBeforeEachReply(Duration step) {
+		this.stepPerReply = step;
+	}
+
 	void delayConfirmationOfRenewals(Duration delay) {
 		this.renewalDelay = delay;
 	}
@@ -220,6 +233,23 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	 */
 	int requests() {
 		return this.requests;
+	}
+
+	int inspections() {
+		return this.inspections;
+	}
+
+	int quarantines() {
+		return this.quarantines;
+	}
+
+	/**
+	 * Return how long a {@link #slowDownMaster slow} master needs for all that it has
+	 * received.
+	 * @return the time, negative if it is idle
+	 */
+	Duration backlog() {
+		return Duration.ofNanos(this.busyUntil - this.nanos);
 	}
 
 	/**
@@ -298,7 +328,14 @@ final class PausedWorld implements InvocationHandler, Clocks {
 				this.requests++;
 				yield acquire(table, (LockRequest) arguments[0], (Long) arguments[1]);
 			}
-			case "inspect" -> acquire(table, new LockRequest(List.of("nothing"), "", Duration.ZERO), 0);
+			case "inspect" -> {
+				this.inspections++;
+				yield acquire(table, new LockRequest(List.of("nothing"), "", Duration.ZERO), 0);
+			}
+			case "quarantine" -> {
+				this.quarantines++;
+				yield CompletableFuture.completedStage(true);
+			}
 			case "confirm" ->
 				CompletableFuture.completedStage(table.confirm((LockRequest) arguments[0], (Long) arguments[1]));
 			case "extend" -> this.losesRenewals ? CompletableFuture.failedStage(new IllegalStateException("lost"))
@@ -312,7 +349,12 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	}
 
 	private Object acquire(LockTable table, LockRequest request, long proposal) {
-		return CompletableFuture.completedStage(new TimedReply(table.acquire(request, proposal), this.nanos / 1_000));
+		long time = this.nanos;
+		if (table == this.table) {
+			this.masterAhead = this.masterAhead.plus(this.stepPerReply);
+			time += this.masterAhead.toNanos();
+		}
+		return CompletableFuture.completedStage(new TimedReply(table.acquire(request, proposal), time / 1_000));
 	}
 
 	private Object extend(LockTable table, LockRequest request) {

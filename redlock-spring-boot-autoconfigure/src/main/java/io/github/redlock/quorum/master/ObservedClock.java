@@ -63,6 +63,9 @@ public final class ObservedClock {
 	/** When this clock was last accepted, by the monotonic clock in us. */
 	private long acceptedAt;
 
+	/** Whether it has not been accepted since its first reply. */
+	private boolean unchecked;
+
 	/** When the last answered request was sent, by the monotonic clock in us. */
 	private @Nullable Long lastSent;
 
@@ -87,6 +90,7 @@ public final class ObservedClock {
 			this.offset = this.observed;
 			this.accepted = this.observed;
 			this.acceptedAt = micros(sent);
+			this.unchecked = true;
 		}
 		else {
 			MicrosRange expected = this.offset.widen(drift(this.lastSent, micros(received)));
@@ -144,6 +148,14 @@ public final class ObservedClock {
 	}
 
 	/**
+	 * Return whether this clock was first read after the last comparison, and has made no
+	 * step. It then says nothing about a suspension, which may have ended before.
+	 */
+	public boolean isNew() {
+		return this.unchecked && !hasStepped();
+	}
+
+	/**
 	 * Return by how much the offset has changed since this clock was last accepted.
 	 * @return the bounds of the sum of all steps
 	 */
@@ -182,6 +194,7 @@ public final class ObservedClock {
 	public void accept() {
 		this.accepted = this.offset;
 		this.acceptedAt = (this.lastSent != null) ? this.lastSent : 0;
+		this.unchecked = false;
 		this.step = 0;
 		this.distance = 0;
 	}

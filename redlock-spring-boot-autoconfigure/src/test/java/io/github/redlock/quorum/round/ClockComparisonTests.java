@@ -182,6 +182,23 @@ class ClockComparisonTests implements Clocks {
 	}
 
 	@Test
+	void doesNotBlameAServerThatIsFirstHeardAfterASuspension() {
+		suspend(Duration.ofSeconds(600));
+		this.masters.get(1).server = "promoted";
+		assertThat(compare(0, 1, 2)).isEmpty();
+		this.masters.get(1).millisAhead = 10_000;
+		assertThat(compare(0, 1, 2)).containsExactly(1);
+	}
+
+	@Test
+	void quarantinesAServerWhoseClockIsSetRightAfterItWasFirstHeard() {
+		this.masters.get(1).server = "promoted";
+		ask(1);
+		this.masters.get(1).millisAhead = 10_000;
+		assertThat(compare(0, 1, 2)).containsExactly(1);
+	}
+
+	@Test
 	void quarantinesAMasterWhoseClockWasSetDuringASuspension() {
 		suspend(Duration.ofSeconds(600));
 		this.masters.get(2).millisAhead = -30_000;
