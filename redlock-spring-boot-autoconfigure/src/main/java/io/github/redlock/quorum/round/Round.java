@@ -17,22 +17,14 @@
 package io.github.redlock.quorum.round;
 
 import java.time.Duration;
-import java.util.BitSet;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.quorum.master.AcquireReply;
-import io.github.redlock.quorum.master.AcquireReply.ClockSet;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
-import io.github.redlock.quorum.master.AcquireReply.NotAsked;
-import io.github.redlock.quorum.master.AcquireReply.Unknown;
-import io.github.redlock.quorum.master.AcquireReply.Unreplicated;
-import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.Master;
-import io.github.redlock.quorum.master.Master.Withdrawal;
-import io.github.redlock.quorum.master.MasterStatus.Condition;
 import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.Moment;
 import io.github.redlock.quorum.time.Timer;
@@ -66,17 +58,11 @@ public final class Round {
 
 	private final CompletableFuture<@Nullable Void> allReplies = new CompletableFuture<>();
 
-	/** By master, withdraws the request for the lock, until it has a reply. */
-	private final @Nullable Withdrawal[] requests;
+	/** By the index of the master. */
+	private final List<Claim> claims = new ArrayList<>();
 
-	/** By master, the unanswered requests that may acquire the lock. */
-	private final int[] unanswered;
-
-	/** The last attempt to restore the lock, for the masters on which there was one. */
-	private final Map<Master, CompletableFuture<AcquireReply>> repairs = new HashMap<>();
-
-	/** The masters that did not hold the lock when it was released. */
-	private final BitSet absentAtRelease = new BitSet();
+	/** Whether further replies can change the verdict. */
+	private boolean voting = true;
 
 	/** The last fencing token that the masters have reserved, once they have granted. */
 	private long lastToken;
@@ -95,8 +81,7 @@ public final class Round {
 		this.proposal = proposal;
 		this.splitTimeout = splitTimeout;
 		this.replies = new Replies(quorum);
-		this.requests = new @Nullable Withdrawal[quorum.size()];
-		this.unanswered = new int[quorum.size()];
+		quorum.masters().forEach((master) -> this.claims.add(new Claim(this, master, quorum.settings().maxLease())));
 	}
 
 	/**
@@ -105,30 +90,17 @@ public final class Round {
 	 * release of the granted locks has begun by then
 	 */
 	public CompletableFuture<Verdict> begin() {
-		for (Master master : this.quorum.masters()) {
-			this.unanswered[master.index()]++;
-			this.requests[master.index()] = master.acquire(this.request, this.proposal, (reply) -> {
-				this.requests[master.index()] = null;
-				answered(master, reply);
-			});
-		}
+		this.claims.forEach((claim) -> claim.acquire(this.proposal));
 		return this.verdict;
 	}
 
-	private void answered(Master master, AcquireReply reply) {
-		AcquireReply earlier = this.replies.of(master);
-		// without an answer, the master may still execute the request
-		boolean outcomeKnown = !(reply instanceof Unknown unknown) || unknown.condition() == Condition.FAILING;
-		if (outcomeKnown) {
-			this.unanswered[master.index()]--;
-		}
-		if (earlier == null || reply.showsState() || (outcomeKnown && earlier instanceof Unknown)) {
-			this.replies.set(master, reply);
-		}
-		if (reply instanceof Granted && this.absentAtRelease.get(master.index())) {
-			releaseLater(master);
-		}
-		if (earlier == null && isVoting()) {
+	/**
+	 * Record a reply. A late answer or a repair replaces it, but is no further vote.
+	 */
+	void replied(Master master, AcquireReply reply) {
+		boolean vote = this.voting && this.replies.of(master) == null;
+		this.replies.set(master, reply);
+		if (vote) {
 			assess();
 		}
 		if (this.replies.missing() == 0) {
@@ -136,20 +108,17 @@ public final class Round {
 		}
 	}
 
-	private boolean isVoting() {
-		return !this.verdict.isDone() && this.lastToken == 0;
-	}
-
 	private void assess() {
 		if (this.replies.isWon()) {
-			agreeOnToken();
+			this.voting = false;
+			chooseToken();
 		}
 		else if (this.replies.isLost()) {
 			decide(this.replies.lossReason());
 		}
 		else if (this.replies.hasMajorityVoted()) {
 			Timer.Cancellable timeout = this.quorum.loop().schedule(() -> {
-				if (isVoting()) {
+				if (this.voting) {
 					decide(Verdict.SPLIT);
 				}
 			}, this.splitTimeout);
@@ -158,35 +127,34 @@ public final class Round {
 	}
 
 	/**
-	 * Agree on the last token with a majority: the largest one, which is written back
-	 * unless a majority has stored it. Stored tokens expire, so it must also be at least
-	 * the time on which the masters agree. A timely proposal is that time.
+	 * Choose the largest token that was granted. Stored tokens expire, so it must also be
+	 * at least the time on which the masters agree. A recent proposal is that time.
 	 */
-	private void agreeOnToken() {
-		boolean timely = this.proposal != 0
-				&& age().compareTo(Durations.divide(this.quorum.settings().maxLease(), 2)) < 0;
-		long time = timely ? 0 : this.quorum.agreedTime();
-		if (!timely && time == 0) {
-			decide(Verdict.CLOCKS_DIFFER);
+	private void chooseToken() {
+		long largest = this.replies.max((reply) -> (reply instanceof Granted) ? reply.token() : 0);
+		if (this.proposal != 0 && age().compareTo(Durations.divide(this.quorum.settings().maxLease(), 2)) < 0) {
+			writeBack(largest);
 			return;
 		}
-		long token = Math.max(time,
-				this.replies.max((reply) -> (reply instanceof Granted granted) ? granted.token() : 0));
+		long time = this.quorum.agreedTime();
+		if (time != 0) {
+			writeBack(Math.max(largest, time));
+		}
+		else {
+			decide(Verdict.CLOCKS_DIFFER);
+		}
+	}
+
+	private void writeBack(long token) {
 		this.lastToken = token;
-		int stored = this.replies.count((reply) -> reply instanceof Granted granted && granted.token() == token);
+		int stored = this.replies.count((reply) -> reply instanceof Granted && reply.token() == token);
 		if (stored >= this.quorum.majority()) {
 			confirmed(true);
-			return;
 		}
-		new QuorumCall(this.quorum, (master, answer) -> {
-			AcquireReply reply = this.replies.of(master);
-			if (reply == null || reply instanceof Granted) {
-				master.confirm(this.request, token, answer);
-			}
-			else {
-				answer.accept(false);
-			}
-		}).decided().thenAccept((call) -> confirmed(call.isAgreed()));
+		else {
+			new QuorumCall(this.quorum, (master, answer) -> claim(master).confirm(token, answer)).decided()
+				.thenAccept((call) -> confirmed(call.isAgreed()));
+		}
 	}
 
 	private void confirmed(boolean agreed) {
@@ -196,6 +164,7 @@ public final class Round {
 	}
 
 	private void decide(Verdict decision) {
+		this.voting = false;
 		try {
 			if (!this.verdict.isDone() && decision != Verdict.WON) {
 				// only a process that has lost to other callers keeps its place
@@ -224,48 +193,7 @@ public final class Round {
 	}
 
 	private QuorumCall release(boolean stayQueued) {
-		return new QuorumCall(this.quorum, (master, answer) -> {
-			AcquireReply reply = this.replies.of(master);
-			int index = master.index();
-			boolean repaired = this.repairs.containsKey(master);
-			Withdrawal waiting = this.requests[index];
-			if (waiting != null && waiting.withdraw() && !repaired) {
-				// no request of this owner has reached the master
-				answer.accept(true);
-				return;
-			}
-			boolean refused = reply != null && reply.isRefusal();
-			boolean mayHold = !(reply instanceof NotAsked || refused) || repaired;
-			// if a master does not answer, it removes this process from the queue itself
-			boolean leavesQueue = refused && !stayQueued && !master.isSuspended();
-			if (!mayHold && !leavesQueue) {
-				answer.accept(null);
-				return;
-			}
-			// after a repair, a lock does not show which of the requests has arrived
-			int unanswered = (this.unanswered[index] > 0 && repaired) ? LockNode.ALWAYS_TOMBSTONE
-					: this.unanswered[index];
-			master.release(this.request, unanswered, stayQueued, (held) -> {
-				released(master, held);
-				answer.accept((held != null) ? Boolean.TRUE : null);
-			});
-		});
-	}
-
-	private void released(Master master, @Nullable Boolean held) {
-		AcquireReply reply = this.replies.of(master);
-		if (held != null) {
-			this.absentAtRelease.set(master.index(), !held);
-		}
-		else if (this.unanswered[master.index()] > 0 || this.repairs.containsKey(master) || reply instanceof Granted
-				|| reply instanceof Unreplicated || reply instanceof ClockSet) {
-			releaseLater(master);
-		}
-	}
-
-	private void releaseLater(Master master) {
-		master.releaseLater(
-				this.request.withLease(Durations.max(this.request.lease(), this.quorum.settings().maxLease())));
+		return new QuorumCall(this.quorum, (master, answer) -> claim(master).release(stayQueued, answer));
 	}
 
 	/**
@@ -274,18 +202,11 @@ public final class Round {
 	 * @return a future of the reply, which never fails
 	 */
 	public CompletableFuture<AcquireReply> repair(Master master, Duration lease) {
-		CompletableFuture<AcquireReply> last = this.repairs.get(master);
-		if (last != null && !last.isDone()) {
-			return last;
-		}
-		CompletableFuture<AcquireReply> result = new CompletableFuture<>();
-		this.unanswered[master.index()]++;
-		this.repairs.put(master, result);
-		master.repair(this.request.withLease(lease), this.lastToken, (reply) -> {
-			answered(master, reply);
-			result.complete(reply);
-		});
-		return result;
+		return claim(master).repair(lease, this.lastToken);
+	}
+
+	private Claim claim(Master master) {
+		return this.claims.get(master.index());
 	}
 
 	/**

@@ -1,0 +1,171 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.quorum.round;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+import io.github.redlock.quorum.master.AcquireReply;
+import io.github.redlock.quorum.master.AcquireReply.ClockSet;
+import io.github.redlock.quorum.master.AcquireReply.Granted;
+import io.github.redlock.quorum.master.AcquireReply.NotAsked;
+import io.github.redlock.quorum.master.AcquireReply.Unknown;
+import io.github.redlock.quorum.master.AcquireReply.Unreplicated;
+import io.github.redlock.quorum.master.LockNode;
+import io.github.redlock.quorum.master.LockRequest;
+import io.github.redlock.quorum.master.Master;
+import io.github.redlock.quorum.master.Master.Withdrawal;
+import io.github.redlock.quorum.master.MasterStatus.Condition;
+import io.github.redlock.quorum.time.Durations;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The lock of one {@link Round} on one master. It tracks the requests that may acquire
+ * the lock there, so that a release leaves nothing behind, however late they arrive.
+ */
+final class Claim {
+
+	private final Round round;
+
+	private final Master master;
+
+	private final Duration maxLease;
+
+	/** Withdraws the first request, until it has a reply. */
+	private @Nullable Withdrawal withdrawal;
+
+	/** The requests for the lock that the master may still execute. */
+	private int unanswered;
+
+	private @Nullable CompletableFuture<AcquireReply> lastRepair;
+
+	/** Whether the master did not hold the lock when it was released. */
+	private boolean absentAtRelease;
+
+	Claim(Round round, Master master, Duration maxLease) {
+		this.round = round;
+		this.master = master;
+		this.maxLease = maxLease;
+	}
+
+	void acquire(long proposal) {
+		this.unanswered++;
+		this.withdrawal = this.master.acquire(this.round.request(), proposal, (reply) -> {
+			this.withdrawal = null;
+			answered(reply);
+		});
+	}
+
+	CompletableFuture<AcquireReply> repair(Duration lease, long token) {
+		if (this.lastRepair != null && !this.lastRepair.isDone()) {
+			return this.lastRepair;
+		}
+		CompletableFuture<AcquireReply> repair = new CompletableFuture<>();
+		this.lastRepair = repair;
+		this.unanswered++;
+		this.master.repair(this.round.request().withLease(lease), token, (reply) -> {
+			answered(reply);
+			repair.complete(reply);
+		});
+		return repair;
+	}
+
+	// runs again if an answer arrives after its timeout
+	private void answered(AcquireReply reply) {
+		AcquireReply earlier = reply();
+		boolean outcomeKnown = !(reply instanceof Unknown unknown) || unknown.condition() == Condition.FAILING;
+		if (outcomeKnown) {
+			this.unanswered--;
+		}
+		if (reply instanceof Granted && this.absentAtRelease) {
+			releaseLater();
+		}
+		if (earlier == null || reply.showsState() || (outcomeKnown && earlier instanceof Unknown)) {
+			this.round.replied(this.master, reply);
+		}
+	}
+
+	/**
+	 * Write a fencing token back, unless the master has not granted the lock.
+	 */
+	void confirm(long token, Consumer<@Nullable Boolean> answer) {
+		if (reply() == null || reply() instanceof Granted) {
+			this.master.confirm(this.round.request(), token, answer);
+		}
+		else {
+			answer.accept(false);
+		}
+	}
+
+	/**
+	 * Release the lock, unless that would change nothing on the master.
+	 * @param stayQueued whether this process keeps its place in the queues
+	 * @param answer receives {@code true} if the master is rid of the lock, and
+	 * {@code null} if it was not asked or has not answered
+	 */
+	void release(boolean stayQueued, Consumer<@Nullable Boolean> answer) {
+		if (this.withdrawal != null && this.withdrawal.withdraw() && this.lastRepair == null) {
+			answer.accept(true);
+		}
+		else if (needsRelease(stayQueued)) {
+			// after a repair, a lock does not show which of the requests has arrived
+			int toRefuse = (this.unanswered > 0 && this.lastRepair != null) ? LockNode.ALWAYS_TOMBSTONE
+					: this.unanswered;
+			this.master.release(this.round.request(), toRefuse, stayQueued, (held) -> {
+				released(held);
+				answer.accept((held != null) ? Boolean.TRUE : null);
+			});
+		}
+		else {
+			answer.accept(null);
+		}
+	}
+
+	private boolean needsRelease(boolean stayQueued) {
+		AcquireReply reply = reply();
+		if (reply == null || this.lastRepair != null) {
+			return true;
+		}
+		// a suspended master removes this process from the queue itself
+		return reply.isRefusal() ? !stayQueued && !this.master.isSuspended() : !(reply instanceof NotAsked);
+	}
+
+	private void released(@Nullable Boolean held) {
+		if (held != null) {
+			this.absentAtRelease = !held;
+		}
+		else if (mayHoldLock()) {
+			releaseLater();
+		}
+	}
+
+	private boolean mayHoldLock() {
+		return this.unanswered > 0 || this.lastRepair != null || reply() instanceof Granted
+				|| reply() instanceof Unreplicated || reply() instanceof ClockSet;
+	}
+
+	private void releaseLater() {
+		LockRequest request = this.round.request();
+		this.master.releaseLater(request.withLease(Durations.max(request.lease(), this.maxLease)));
+	}
+
+	private @Nullable AcquireReply reply() {
+		return this.round.replies().of(this.master);
+	}
+
+}
