@@ -324,30 +324,32 @@ final class HeldLease implements Lease {
 	 * Release the lock of an unused lease without waiting for {@code atLeast}.
 	 */
 	void discard() {
-		beginClose(false);
+		closeAndRetainFor(Duration.ZERO);
 	}
 
 	// unlike closeAsync, the future completes on the event loop
 	CompletableFuture<Void> beginClose() {
-		return beginClose(this.delivered);
+		return closeAndRetainFor(this.delivered ? this.options.atLeast().minus(heldByMonotonicClock()) : Duration.ZERO);
 	}
 
-	private CompletableFuture<Void> beginClose(boolean used) {
+	private CompletableFuture<Void> closeAndRetainFor(Duration minimum) {
 		loseIfExpired();
-		Duration minimum = used ? this.options.atLeast().minus(heldByMonotonicClock()) : Duration.ZERO;
 		if (!end(State.CLOSED)) {
-			boolean releases = (this.state == State.LOST && !(this.shutDown && this.delivered));
-			return releases ? this.quorum.loop().submitRelease(() -> this.keeper.release(false, minimum))
-					: Futures.done();
+			boolean leftToExpire = this.shutDown && this.delivered;
+			return (this.state == State.LOST && !leftToExpire) ? release(minimum) : Futures.done();
 		}
 		try {
-			return this.quorum.loop().submitRelease(() -> this.keeper.release(true, minimum));
+			return release(minimum);
 		}
 		finally {
 			this.ended.complete(null);
 			this.observation.ended(false);
 			this.notifier.released(this);
 		}
+	}
+
+	private CompletableFuture<Void> release(Duration minimum) {
+		return this.quorum.loop().submitRelease(() -> this.keeper.release(minimum));
 	}
 
 	/**

@@ -226,12 +226,11 @@ final class LeaseKeeper {
 	/**
 	 * Release the lock, or pass it on to the next caller in this process. Further calls
 	 * return the same future.
-	 * @param valid whether the lease was still valid when it was closed
 	 * @param minimum for how long the masters must still keep the lock
 	 * @return a future that completes once a majority has confirmed or all masters have
 	 * answered, and immediately if the masters keep the lock
 	 */
-	CompletableFuture<Void> release(boolean valid, Duration minimum) {
+	CompletableFuture<Void> release(Duration minimum) {
 		if (this.released != null) {
 			return this.released;
 		}
@@ -242,7 +241,7 @@ final class LeaseKeeper {
 			}
 			else {
 				stop();
-				confirmed = valid ? passOnOrRelease() : CompletableFuture.allOf(this.round.release());
+				confirmed = this.lease.isLost() ? CompletableFuture.allOf(this.round.release()) : passOnOrRelease();
 			}
 			return confirmed;
 		}
