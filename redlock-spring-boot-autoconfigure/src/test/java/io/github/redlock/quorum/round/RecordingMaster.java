@@ -19,6 +19,7 @@ package io.github.redlock.quorum.round;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +46,9 @@ import org.jspecify.annotations.Nullable;
 final class RecordingMaster implements InvocationHandler {
 
 	final List<String> calls = new ArrayList<>();
+
+	/** The lease of each release, which is the lifetime of its tombstone. */
+	final List<Duration> releasedLeases = new ArrayList<>();
 
 	CompletableFuture<AcquireReply> acquired = new CompletableFuture<>();
 
@@ -114,11 +118,15 @@ final class RecordingMaster implements InvocationHandler {
 			case "inspect" -> record("acquire", this.acquired.thenApply(this::timed));
 			case "confirm" -> record("confirm " + arguments[1], this.confirmed);
 			case "admit", "quarantine" -> record(method.getName(), CompletableFuture.completedStage(true));
-			case "release" ->
-				record("release " + arguments[1], ((LockRequest) arguments[0]).owner().equals(this.rejectedOwner)
-						? CompletableFuture.failedStage(new ErrorReplyException("NOPERM")) : this.released);
+			case "release" -> release((LockRequest) arguments[0], (Integer) arguments[1]);
 			default -> InvocationHandler.invokeDefault(proxy, method, arguments);
 		};
+	}
+
+	private Object release(LockRequest request, int unanswered) {
+		this.releasedLeases.add(request.lease());
+		return record("release " + unanswered, request.owner().equals(this.rejectedOwner)
+				? CompletableFuture.failedStage(new ErrorReplyException("NOPERM")) : this.released);
 	}
 
 	private TimedReply timed(AcquireReply reply) {

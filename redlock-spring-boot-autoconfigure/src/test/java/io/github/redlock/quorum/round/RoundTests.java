@@ -56,6 +56,8 @@ class RoundTests implements Clocks {
 
 	private static final LockRequest REQUEST = new LockRequest(List.of("a"), "owner", Duration.ofSeconds(5));
 
+	private static final Busy HELD = new Busy(Duration.ofSeconds(1), 1, "another", QueueState.NONE, null);
+
 	private final RecordingMaster master = new RecordingMaster();
 
 	private final List<Runnable> scheduled = new ArrayList<>();
@@ -189,6 +191,30 @@ class RoundTests implements Clocks {
 		this.master.acquired.complete(new Granted(1));
 		this.loop.submit(round::release);
 		assertThat(this.master.calls).containsExactly("acquire", "release 1", "release 0");
+	}
+
+	@Test
+	void refusedRequestForADayLeavesNoTombstoneForADay() {
+		this.master.released = new CompletableFuture<>();
+		loseRoundForADay();
+		this.master.acquired.complete(HELD);
+		this.master.released.toCompletableFuture().complete(false);
+		this.loop.execute(this.masters.get(0)::maintain);
+		assertThat(this.master.releasedLeases).containsExactly(SETTINGS.maxLease());
+	}
+
+	@Test
+	void requestForADayThatItsReleaseHasOvertakenIsRefusedForADay() {
+		this.master.released = CompletableFuture.completedStage(false);
+		loseRoundForADay();
+		this.loop.execute(this.masters.get(0)::maintain);
+		assertThat(this.master.releasedLeases).anyMatch((lease) -> lease.toDays() == 1);
+	}
+
+	private void loseRoundForADay() {
+		Quorum quorum = quorum(List.of(this.master, RecordingMaster.answering(HELD), RecordingMaster.answering(HELD)));
+		assertThat(this.loop.submit(round(quorum, REQUEST.withLease(Duration.ofDays(1)))::begin))
+			.isCompletedWithValue(Verdict.BUSY);
 	}
 
 	@Test
