@@ -16,6 +16,7 @@
 
 package io.github.redlock;
 
+import java.time.Duration;
 import java.util.List;
 
 import org.jspecify.annotations.Nullable;
@@ -29,13 +30,17 @@ public class LockBusyException extends RedLockException {
 
 	private final @Nullable String holder;
 
+	private final @Nullable Duration remaining;
+
+	private final @Nullable Integer othersWaiting;
+
 	/**
 	 * Create a new instance for an unknown holder.
 	 * @param message the detail message
 	 * @param keys the keys of the lock
 	 */
 	public LockBusyException(String message, List<String> keys) {
-		this(message, keys, null);
+		this(message, keys, null, null, null);
 	}
 
 	/**
@@ -43,10 +48,15 @@ public class LockBusyException extends RedLockException {
 	 * @param message the detail message
 	 * @param keys the keys of the lock
 	 * @param holder the name of the instance that holds the lock, or {@code null}
+	 * @param remaining the time until its lease expires, or {@code null}
+	 * @param othersWaiting how many other instances wait for the lock, or {@code null}
 	 */
-	public LockBusyException(String message, List<String> keys, @Nullable String holder) {
+	public LockBusyException(String message, List<String> keys, @Nullable String holder, @Nullable Duration remaining,
+			@Nullable Integer othersWaiting) {
 		super(message, keys, null);
 		this.holder = holder;
+		this.remaining = remaining;
+		this.othersWaiting = othersWaiting;
 	}
 
 	/**
@@ -57,6 +67,24 @@ public class LockBusyException extends RedLockException {
 	 */
 	public @Nullable String getHolder() {
 		return this.holder;
+	}
+
+	/**
+	 * Return how long the lease of the holder had left when the masters were last asked.
+	 * The holder may renew it.
+	 * @return the time, or {@code null} if it is unknown or the lock never expires
+	 */
+	public @Nullable Duration getRemaining() {
+		return this.remaining;
+	}
+
+	/**
+	 * Return how many other instances were waiting for the lock when the masters were
+	 * last asked.
+	 * @return the number, or {@code null} if it is unknown
+	 */
+	public @Nullable Integer getOthersWaiting() {
+		return this.othersWaiting;
 	}
 
 }

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param key the key, without the prefix of the property {@code redlock.key-prefix}
  * @param instance the name of the holder's instance, or {@code null} if it is unknown
  * @param since when the lock was acquired, by the clocks of the masters, or {@code null}
- * if a plain Redisson client holds it; threads of one instance may have passed it on
- * since then
+ * if another kind of client holds it, such as plain Redisson; threads of one instance may
+ * have passed it on since then
  * @param remaining the time until the lock expires unless it is renewed, or {@code null}
  * if it never expires
  * @param token the largest fencing token that was issued for the key

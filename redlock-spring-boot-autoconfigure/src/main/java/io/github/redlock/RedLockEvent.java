@@ -16,6 +16,7 @@
 
 package io.github.redlock;
 
+import java.time.Duration;
 import java.util.List;
 
 import org.jspecify.annotations.Nullable;
@@ -59,12 +60,17 @@ public sealed interface RedLockEvent {
 	 *
 	 * @param keys the keys of the lock
 	 * @param holder the name of the instance that holds the lock, or {@code null} if it
-	 * is unknown
+	 * is unknown or this instance holds it
+	 * @param remaining the time until the lease of the holder expires unless it is
+	 * renewed, or {@code null} if it is unknown
+	 * @param othersWaiting how many other instances wait for the lock, or {@code null} if
+	 * it is unknown
 	 */
-	record Busy(List<String> keys, @Nullable String holder) implements RedLockEvent {
+	record Busy(List<String> keys, @Nullable String holder, @Nullable Duration remaining,
+			@Nullable Integer othersWaiting) implements RedLockEvent {
 
 		public Busy(List<String> keys) {
-			this(keys, null);
+			this(keys, null, null, null);
 		}
 
 	}

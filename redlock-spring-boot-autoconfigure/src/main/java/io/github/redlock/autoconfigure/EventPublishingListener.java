@@ -62,7 +62,8 @@ class EventPublishingListener
 
 	@Override
 	public void busy(LockBusyException failure) {
-		publish(new RedLockEvent.Busy(failure.getKeys(), failure.getHolder()));
+		publish(new RedLockEvent.Busy(failure.getKeys(), failure.getHolder(), failure.getRemaining(),
+				failure.getOthersWaiting()));
 	}
 
 	@Override

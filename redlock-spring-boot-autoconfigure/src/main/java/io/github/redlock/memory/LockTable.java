@@ -95,7 +95,8 @@ public final class LockTable {
 		Reserved turn = queued ? enterQueues(request, holder != null, stored)
 				: new Reserved(Duration.ZERO, stored, new QueueState(longestQueue, 0));
 		if (holder != null) {
-			return new Busy(micros(end - now), stored, holder, turn.queue(), null);
+			// only the owners of Redisson contain a colon
+			return new Busy(micros(end - now), stored, holder, turn.queue(), null, holder.indexOf(':') >= 0);
 		}
 		if (!Duration.ZERO.equals(turn.remaining())) {
 			return turn;
@@ -108,7 +109,7 @@ public final class LockTable {
 		sweepIfGrown();
 		hold(request);
 		store(request.keys(), token);
-		return new Granted(token, turn.queue());
+		return new Granted(token, new QueueState(0, turn.queue().lastTicket()));
 	}
 
 	private static Duration micros(long micros) {
@@ -257,7 +258,7 @@ public final class LockTable {
 	private Reserved enterQueues(LockRequest request, boolean anyHeld, long token) {
 		long now = this.clock.getAsLong();
 		long reserved = 0;
-		int ahead = 0;
+		int others = 0;
 		long last = 0;
 		for (String key : request.keys()) {
 			ProcessQueue queue = queue(key);
@@ -266,8 +267,8 @@ public final class LockTable {
 				reserved = Math.max(reserved,
 						queue.reserve(request.process(), now, (first) -> this.publisher.publish(key, first, 0)));
 			}
-			QueueState state = queue.state(request.process());
-			ahead = Math.max(ahead, state.ahead());
+			QueueState state = queue.state();
+			others = Math.max(others, state.others());
 			last = Math.max(last, state.lastTicket());
 		}
 		if (anyHeld || reserved > 0) {
@@ -277,7 +278,7 @@ public final class LockTable {
 				.forEach((key) -> queue(key).reserveIfFirst(request.process(), now));
 		}
 		return new Reserved((reserved != ProcessQueue.INDEFINITELY) ? micros(reserved) : null, token,
-				new QueueState(ahead, last));
+				new QueueState(others, last));
 	}
 
 	private void leaveQueues(LockRequest request) {

@@ -157,8 +157,9 @@ final class ProcessQueue {
 		return List.copyOf(this.processes);
 	}
 
-	QueueState state(String process) {
-		return new QueueState(this.processes.indexOf(process), ticket(this.processes.get(this.processes.size() - 1)));
+	// as a process sees it that has entered it
+	QueueState state() {
+		return new QueueState(this.processes.size() - 1, ticket(this.processes.get(this.processes.size() - 1)));
 	}
 
 	void remove(String process) {

@@ -18,6 +18,7 @@ package io.github.redlock.quorum;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -41,10 +42,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * One caller, from its request until it leaves the {@link CallerQueues}. Once it is the
  * first there, it runs round after round until one is won or the wait time has elapsed.
- * {@code requestRound} waits for the {@code RoundLimiter}, {@code beginRound} asks the
- * masters, and {@code roundDecided} ends the acquisition or has {@link RetrySchedule}
- * request the next round. Only the first caller asks, so a process has one ticket for a
- * key.
+ * When its {@link RetrySchedule} finds a round due, {@code awaitLimiter} waits for the
+ * {@code RoundLimiter}, {@code beginRound} asks the masters, and {@code roundDecided}
+ * ends the acquisition or schedules the next round. Only the first caller asks, so a
+ * process has one ticket for a key.
  */
 final class Acquisition implements CallerQueues.Caller {
 
@@ -88,8 +89,8 @@ final class Acquisition implements CallerQueues.Caller {
 	/** The ticket for the queues of the masters, the same in all rounds, or zero. */
 	private long ticket;
 
-	/** The last round, if it found no quorum. Inherited from the previous caller. */
-	private @Nullable Round withoutQuorum;
+	/** The last decided round, if it was lost. Inherited from the previous caller. */
+	private @Nullable Round lastLost;
 
 	/** Whether the caller no longer waits. A holder stays in the queues. */
 	private boolean doneWaiting;
@@ -105,7 +106,7 @@ final class Acquisition implements CallerQueues.Caller {
 		this.lease = options.leaseAfter(Duration.ZERO);
 		this.start = this.quorum.clocks().nanoTime();
 		this.retries = new RetrySchedule(this.quorum, context.announcements(), context.random(), keys,
-				(poll) -> orFail(() -> requestRound(poll)));
+				() -> orFail(this::awaitLimiter));
 		this.observation = context.observer().acquiring(keys, options);
 		this.result.whenComplete((held, failure) -> {
 			if (this.result.isCancelled()) {
@@ -114,9 +115,7 @@ final class Acquisition implements CallerQueues.Caller {
 		});
 	}
 
-	/**
-	 * Return the future of the lease. Any thread may cancel it.
-	 */
+	// any thread may cancel it
 	CompletableFuture<HeldLease> result() {
 		return this.result;
 	}
@@ -167,12 +166,17 @@ final class Acquisition implements CallerQueues.Caller {
 		}
 	}
 
-	// reports an outage that a caller ahead has found, which would look like a busy lock
 	private void queueingTimedOut() {
-		this.keys.stream()
-			.flatMap((key) -> this.context.callers().first(key).map((first) -> first.withoutQuorum).stream())
-			.findFirst()
-			.ifPresentOrElse(this::giveUp, () -> fail(LockFailures.busy(this.keys, elapsed())));
+		reasonToWait().ifPresentOrElse(this::giveUp, () -> fail(LockFailures.busy(this.keys, elapsed())));
+	}
+
+	// only the first caller asks the masters, so it alone knows of a holder or an outage
+	private Optional<Round> reasonToWait() {
+		return this.keys.stream()
+			.flatMap((key) -> this.context.callers().first(key).map((first) -> first.lastLost).stream())
+			.distinct()
+			.filter((lost) -> lost.wouldRefuse(this.keys))
+			.findFirst();
 	}
 
 	private void becameFirst() {
@@ -181,10 +185,11 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	// a poll goes to the back, or thousands of old waiters would starve all newer callers
-	private void requestRound(boolean poll) {
+	private void awaitLimiter() {
+		long since = this.retries.isPolling() ? this.quorum.clocks().nanoTime() : this.start;
 		this.waiting = this.quorum.limiter()
-			.begin(poll ? this.quorum.clocks().nanoTime() : this.start, this::beginRound,
-					Durations.max(timeLeft(), this.quorum.callTimeout()), this::limiterTimedOut);
+			.begin(since, this::beginRound, Durations.max(timeLeft(), this.quorum.callTimeout()),
+					this::limiterTimedOut);
 	}
 
 	private void limiterTimedOut() {
@@ -230,7 +235,7 @@ final class Acquisition implements CallerQueues.Caller {
 		if (this.doneWaiting) {
 			return;
 		}
-		this.withoutQuorum = verdict.isWithoutQuorum() ? decided : null;
+		this.lastLost = (verdict != Verdict.WON) ? decided : null;
 		Duration timeLeft = timeLeft();
 		if (verdict == Verdict.WON) {
 			this.quorum.acquisitionLogger().succeeded();
@@ -317,8 +322,7 @@ final class Acquisition implements CallerQueues.Caller {
 			leaveMasterQueues();
 		}
 		else {
-			// 1 us later, so that a late release with this ticket does not remove it
-			successor.ticket = this.ticket + 1;
+			successor.ticket = this.context.tickets().replace(this.ticket);
 		}
 	}
 
@@ -346,7 +350,7 @@ final class Acquisition implements CallerQueues.Caller {
 	 */
 	void leave() {
 		for (Acquisition next : this.context.callers().leave(this)) {
-			next.withoutQuorum = this.withoutQuorum;
+			next.lastLost = this.lastLost;
 			next.orFail(next::becameFirst);
 		}
 	}
@@ -379,7 +383,7 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	@Nullable LockWaiter waiter() {
-		Busy holder = (this.round != null) ? this.round.replies().holder() : null;
+		Busy holder = reasonToWait().map((lost) -> lost.replies().holder()).orElse(null);
 		return this.doneWaiting ? null : LockWaiter.of(this.options.name(), this.keys, elapsed(), holder);
 	}
 

@@ -32,16 +32,16 @@ import org.jspecify.annotations.Nullable;
  * replies, or {@code null} if it is unknown or the lock is held in this process
  * @param remaining how long the holder's lease lasts unless it is renewed, or
  * {@code null} if it is unknown
- * @param ahead how many processes are ahead in the queue, or {@code null} if it is
- * unknown
+ * @param othersWaiting how many other instances wait for the lock, or {@code null} if it
+ * is unknown
  * @since 0.1.0
  */
 public record LockWaiter(@Nullable String name, List<String> keys, Duration since, @Nullable String holder,
-		@Nullable Duration remaining, @Nullable Integer ahead) {
+		@Nullable Duration remaining, @Nullable Integer othersWaiting) {
 
 	static LockWaiter of(@Nullable String name, List<String> keys, Duration since, @Nullable Busy holder) {
 		return (holder != null)
-				? new LockWaiter(name, keys, since, holder.instance(), holder.remaining(), holder.queue().ahead())
+				? new LockWaiter(name, keys, since, holder.instance(), holder.remaining(), holder.queue().others())
 				: new LockWaiter(name, keys, since, null, null, null);
 	}
 

@@ -174,11 +174,10 @@ public final class QuorumLocks implements AutoCloseable {
 	}
 
 	private static LockHolder describe(String key, Busy holder) {
-		// a token is the time at which the lock was acquired; Redisson's own locks have
-		// none
+		// a token is the time at which the lock was acquired, unless the holder has none
 		Instant since = holder.isForeign() ? null : Instant.EPOCH.plus(holder.token(), ChronoUnit.MICROS);
 		return new LockHolder(key, holder.instance(), since, holder.remaining(), holder.token(),
-				holder.queue().ahead());
+				holder.queue().others());
 	}
 
 	/**

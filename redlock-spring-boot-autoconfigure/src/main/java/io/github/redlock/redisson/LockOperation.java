@@ -131,8 +131,8 @@ record LockOperation<R>(String name, LockRequest request, long[] arguments, bool
 		}
 		String[] parts = reply.split(" ", PARTS_OF_BUSY);
 		return switch (parts[0]) {
-			case "held" ->
-				new Busy(remaining(parts), number(parts, 2), parts[3], queue(parts, 4), instance(parts[6], parts[7]));
+			case "held" -> new Busy(remaining(parts), number(parts, 2), parts[3], queue(parts, 4),
+					instance(parts[6], parts[7]), isForeign(parts[3], parts[7]));
 			case "granted" -> new Granted(number(parts, 1), new QueueState(0, number(parts, 2)));
 			case "recovering" ->
 				new Recovering(Duration.ofMillis(number(parts, 1)), Duration.ofMillis(number(parts, 2)));
@@ -142,6 +142,11 @@ record LockOperation<R>(String name, LockRequest request, long[] arguments, bool
 			case "unreplicated" -> new Unreplicated();
 			default -> throw new IllegalArgumentException(reply);
 		};
+	}
+
+	// versions of this library without the queue store no name
+	private static boolean isForeign(String holder, String stored) {
+		return !OWNER.matcher(holder).matches() || stored.indexOf(' ') < 0;
 	}
 
 	private static @Nullable String instance(String holder, String stored) {

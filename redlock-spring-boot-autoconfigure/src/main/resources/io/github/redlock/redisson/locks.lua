@@ -214,18 +214,16 @@ local function slow_path(time)
   end
 
   -- Enters a process into the queues of all its locks. 'held' is whether others hold any of them.
-  -- Returns the number of processes ahead, the largest ticket, and for how many us the locks are reserved for others.
+  -- Returns the number of other processes that wait, the largest ticket, and for how many us the locks are reserved for others.
   local function enter_queues(first, last, process, ticket, held)
-    local ahead, largest_ticket, reserved = 0, 0, 0
+    local others, largest_ticket, reserved = 0, 0, 0
     for i = first, last do
       local queue = 'redlock:queue:' .. KEYS[i]
       enter_queue(KEYS[i], process, ticket)
-      local rank = call('zrank', queue, process)
-      if rank > 0 and not held then
+      if not held and call('zrank', queue, process) > 0 then
         reserved = math.max(reserved, reserve_or_evict(KEYS[i], process))
-        rank = call('zrank', queue, process)
       end
-      ahead = math.max(ahead, rank)
+      others = math.max(others, call('zcard', queue) - 1)
       largest_ticket = math.max(largest_ticket, tonumber(call('zrange', queue, '-1', '-1', 'withscores')[2]))
     end
     if last > first and (held or reserved > 0) then
@@ -237,7 +235,7 @@ local function slow_path(time)
         end
       end
     end
-    return ahead, largest_ticket, reserved
+    return others, largest_ticket, reserved
   end
 
   -- Returns how many ms are left of the lease of a lock, and its value. If it would last for longer than it was granted, the clock was set
@@ -286,21 +284,21 @@ local function slow_path(time)
         end
       end
     end
-    local ahead, largest_ticket, reserved = 0, 0, 0
+    local others, largest_ticket, reserved = 0, 0, 0
     if ticket ~= '0' then
-      ahead, largest_ticket, reserved = enter_queues(first, last, string.sub(owner, 1, 8), ticket, holder ~= nil)
+      others, largest_ticket, reserved = enter_queues(first, last, string.sub(owner, 1, 8), ticket, holder ~= nil)
     end
     if inspection then
       for i = first, last do
-        ahead = math.max(ahead, call('zcard', 'redlock:queue:' .. KEYS[i]))
+        others = math.max(others, call('zcard', 'redlock:queue:' .. KEYS[i]))
       end
     end
     if holder then
-      return string.format('held %.0f %.0f %s %.0f %.0f %s', remaining, largest_token, holder, ahead, largest_ticket, latest)
+      return string.format('held %.0f %.0f %s %.0f %.0f %s', remaining, largest_token, holder, others, largest_ticket, latest)
     end
     if reserved > 0 then
       remaining = reserved < math.huge and math.ceil(reserved / 1000) or -1
-      return string.format('reserved %.0f %.0f %.0f %.0f', remaining, largest_token, ahead, largest_ticket)
+      return string.format('reserved %.0f %.0f %.0f %.0f', remaining, largest_token, others, largest_ticket)
     end
     return nil, lease, largest_ticket
   end
@@ -389,11 +387,11 @@ end
 -- With a ticket other than 0, the process respects the queues, and enters them if it is refused. The owner of a lock that this master has
 -- lost restores it without a ticket, and with its own token: it requests 0 tokens.
 -- Arguments: the lease in ms, the proposed last token, its retention in ms, the ticket, and the number of tokens (at most the proposal).
--- Returns one of these, where 'ahead' is the number of processes ahead in the queue, and 'ticket' the largest one in it:
+-- Returns one of these, where 'others' is the number of other processes in the queue, and 'ticket' the largest one in it:
 --   granted token ticket                                    only the first word if the token is the proposed one and nobody is waiting
---   held ms token holder ahead ticket latest lease name     by others: the ms until the last lock expires or -1, the largest token, an
+--   held ms token holder others ticket latest lease name    by others: the ms until the last lock expires or -1, the largest token, an
 --                                                           owner, and the owner of the lock that expires last, and its value
---   reserved ms token ahead ticket                          free, but kept for another process for this long, or -1 if that one is blocked
+--   reserved ms token others ticket                         free, but kept for another process for this long, or -1 if that one is blocked
 --   released                                                refused because of a tombstone
 -- or why this master does not vote:
 --   recovering ms step                                      in quarantine for this long; by how many ms the clock was set, or 0

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -76,7 +77,7 @@ class FormerScriptsTests {
 
 	@Test
 	void formerVersionExcludesTheNewOne() {
-		FormerInstance former = new FormerInstance("former:1");
+		FormerInstance former = new FormerInstance();
 		assertThat(former.tryLock(20_000)).isTrue();
 		assertThat(redLock().lock("shared").waitFor(Duration.ZERO).tryAcquire()).isEmpty();
 		assertThat(former.extend(60_000)).isTrue();
@@ -87,8 +88,22 @@ class FormerScriptsTests {
 	}
 
 	@Test
+	void waiterListensToTheReleaseOfTheFormerVersion() {
+		FormerInstance former = new FormerInstance();
+		assertThat(former.tryLock(20_000)).isTrue();
+		CompletableFuture<Lease> waiting = redLock().lock("shared").waitFor(Duration.ofSeconds(20)).acquireAsync();
+		try {
+			await().until(() -> MasterProbe.of(this.masters.get(0)).channels("redisson_lock__channel:*") == 1);
+		}
+		finally {
+			former.unlock();
+			waiting.join().close();
+		}
+	}
+
+	@Test
 	void newVersionExcludesTheFormerOne() {
-		FormerInstance former = new FormerInstance("former:2");
+		FormerInstance former = new FormerInstance();
 		long token;
 		try (Lease lease = redLock().lock("shared").acquire()) {
 			token = lease.token();
@@ -108,7 +123,7 @@ class FormerScriptsTests {
 		AtomicBoolean held = new AtomicBoolean();
 		CompletableFuture<Void> others = CompletableFuture.runAsync(() -> {
 			for (int i = 0; i < TURNS; i++) {
-				FormerInstance former = new FormerInstance("former:turn" + i);
+				FormerInstance former = new FormerInstance();
 				while (!former.tryLock(5000)) {
 					Thread.onSpinWait();
 				}
@@ -144,16 +159,11 @@ class FormerScriptsTests {
 
 		private static final List<String> MEMBERSHIP = List.of("redlock:member", "redlock:recovery", "redlock:blank");
 
-		private final String owner;
+		private final String owner = UUID.randomUUID().toString().replace("-", "");
 
-		private final String tombstone;
+		private final String tombstone = "redlock:void:" + KEY + ":" + this.owner;
 
 		private long token;
-
-		FormerInstance(String owner) {
-			this.owner = owner;
-			this.tombstone = "redlock:void:" + KEY + ":" + owner;
-		}
 
 		boolean tryLock(int leaseMillis) {
 			int granted = 0;

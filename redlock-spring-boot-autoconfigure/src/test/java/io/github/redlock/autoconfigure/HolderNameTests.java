@@ -29,13 +29,18 @@ import io.github.redlock.quorum.QuorumLocks;
 import io.github.redlock.test.EmbeddedRedLock;
 import io.github.redlock.test.RedisMasters;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
 import org.redisson.client.codec.StringCodec;
 import org.redisson.config.Config;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.event.EventListener;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -46,6 +51,7 @@ import static org.awaitility.Awaitility.await;
  * Tests that waiting callers are shown which instance holds a lock.
  */
 @EmbeddedRedLock
+@ExtendWith(OutputCaptureExtension.class)
 class HolderNameTests {
 
 	private final RedisMasters masters;
@@ -71,18 +77,22 @@ class HolderNameTests {
 						.isThrownBy(() -> redLock.lock("orders:42").waitFor(Duration.ZERO).acquire())
 						.withMessageMatching(
 								"The lock on \\[orders:42] is held by billing@node-7 for another (2\\d|30)\\d{3} ms; "
-										+ "other processes ahead in the queue: 0; "
-										+ "gave up after \\d+ ms and \\d+ rounds?")
+										+ "other instances waiting: 0; " + "gave up after \\d+ ms and \\d+ rounds?")
 						.satisfies((busy) -> assertThat(busy.getHolder()).isEqualTo("billing@node-7"));
-					assertThat(context.getBean(Recorder.class).events)
-						.contains(new RedLockEvent.Busy(lease.keys(), "billing@node-7"));
+					assertThat(context.getBean(Recorder.class).events).singleElement()
+						.isInstanceOfSatisfying(RedLockEvent.Busy.class, (event) -> {
+							assertThat(event.keys()).isEqualTo(lease.keys());
+							assertThat(event.holder()).isEqualTo("billing@node-7");
+							assertThat(event.remaining()).isBetween(Duration.ofSeconds(15), Duration.ofSeconds(31));
+							assertThat(event.othersWaiting()).isZero();
+						});
 				});
 			}
 		});
 	}
 
 	@Test
-	void showsTheHolderAndTheQueuePositionOfAWaitingCaller() {
+	void showsTheHolderAndHowManyOthersWait(CapturedOutput output) {
 		this.runner.withPropertyValues("redlock.instance-name=billing@node-7").run((holder) -> {
 			Lease lease = holder.getBean(RedLockClient.class).lock("orders:42").acquire();
 			this.runner.run((first) -> this.runner.run((second) -> {
@@ -90,6 +100,10 @@ class HolderNameTests {
 				await().until(() -> isShown(first.getBean(QuorumLocks.class), 0));
 				CompletableFuture<Lease> last = waiting(second.getBean(RedLockClient.class));
 				await().until(() -> isShown(second.getBean(QuorumLocks.class), 1));
+				await().until(() -> isShown(first.getBean(QuorumLocks.class), 1));
+				attemptWithDebugLog(first.getBean(RedLockClient.class));
+				assertThat(output)
+					.containsPattern("is held by billing@node-7 for another \\d+ ms; other instances waiting: 1;");
 				lease.close();
 				next.join().close();
 				last.join().close();
@@ -97,15 +111,26 @@ class HolderNameTests {
 		});
 	}
 
+	private static void attemptWithDebugLog(RedLockClient redLock) {
+		LoggingSystem logging = LoggingSystem.get(HolderNameTests.class.getClassLoader());
+		logging.setLogLevel("io.github.redlock.Locks", LogLevel.DEBUG);
+		try {
+			assertThat(redLock.lock("orders:42").tryAcquire()).isEmpty();
+		}
+		finally {
+			logging.setLogLevel("io.github.redlock.Locks", null);
+		}
+	}
+
 	private static CompletableFuture<Lease> waiting(RedLockClient redLock) {
 		return redLock.lock("orders:42").waitFor(Duration.ofMinutes(1)).acquireAsync();
 	}
 
-	private static boolean isShown(QuorumLocks locks, int ahead) {
+	private static boolean isShown(QuorumLocks locks, int others) {
 		return locks.waiting()
 			.stream()
 			.anyMatch((wanted) -> "billing@node-7".equals(wanted.holder()) && wanted.remaining() != null
-					&& Integer.valueOf(ahead).equals(wanted.ahead()));
+					&& Integer.valueOf(others).equals(wanted.othersWaiting()));
 	}
 
 	@Test

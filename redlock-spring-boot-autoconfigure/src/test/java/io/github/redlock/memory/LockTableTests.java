@@ -70,11 +70,11 @@ class LockTableTests {
 		LockRequest second = request("second--", 20);
 		LockRequest first = request("first---", 10);
 		assertThat(acquire(second)).isInstanceOfSatisfying(Busy.class, (busy) -> {
-			assertThat(busy.queue().ahead()).isZero();
+			assertThat(busy.queue().others()).isZero();
 			assertThat(busy.queue().lastTicket()).isEqualTo(20);
 		});
-		assertThat(acquire(first).queue().ahead()).isZero();
-		assertThat(acquire(second).queue().ahead()).isOne();
+		assertThat(acquire(first).queue().others()).isOne();
+		assertThat(acquire(second).queue().others()).isOne();
 		this.table.release(holder, 0, false);
 		assertThat(acquire(second)).isInstanceOf(Reserved.class);
 		assertThat(acquire(first)).isInstanceOf(Granted.class);
@@ -89,7 +89,7 @@ class LockTableTests {
 		assertThat(acquire(second)).isInstanceOf(Reserved.class);
 		this.micros += TimeUnit.MILLISECONDS.toMicros(50);
 		assertThat(acquire(second)).isInstanceOf(Granted.class);
-		assertThat(acquire(first).queue().ahead()).isZero();
+		assertThat(acquire(first).queue().others()).isZero();
 		this.table.release(second, 0, false);
 		assertThat(acquire(request("third---", 30))).isInstanceOf(Reserved.class);
 		assertThat(acquire(first)).isInstanceOf(Granted.class);
@@ -333,7 +333,7 @@ class LockTableTests {
 		}
 
 		private static String describe(AcquireReply reply) {
-			String queue = " behind " + reply.queue().ahead() + ", up to " + reply.queue().lastTicket();
+			String queue = " beside " + reply.queue().others() + ", up to " + reply.queue().lastTicket();
 			if (reply instanceof Busy busy) {
 				return "held by " + busy.owner() + queue;
 			}

@@ -41,6 +41,7 @@ import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.NotAsked;
 import io.github.redlock.quorum.master.AcquireReply.Reserved;
 import io.github.redlock.quorum.master.LockNode;
+import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.QueueState;
 import io.github.redlock.quorum.master.TimedReply;
 import io.github.redlock.quorum.round.Grant;
@@ -97,6 +98,8 @@ class QueueTests implements InvocationHandler, Clocks {
 	private long nanos = 1_000;
 
 	private long wallMicros;
+
+	private long lastTicket;
 
 	@Test
 	void allWaitersFailIfAPauseOutlastsTheirWaitTime() {
@@ -308,6 +311,42 @@ class QueueTests implements InvocationHandler, Clocks {
 	}
 
 	@Test
+	void inheritedTicketIsNotIssuedAgain() {
+		QuorumLocks locks = locks(Runnable::run);
+		this.holder = "b";
+		Stream.generate(() -> acquire(locks)).limit(2).toList().forEach((waiting) -> waiting.cancel(false));
+		long inherited = this.lastTicket;
+		acquire(locks);
+		assertThat(this.lastTicket).as("a late leave would remove the new waiter").isGreaterThan(inherited);
+	}
+
+	@Test
+	void callerBehindOneThatWaitsLearnsWhoHoldsTheLock() {
+		QuorumLocks locks = locks(Runnable::run);
+		this.holder = "b";
+		acquire(locks);
+		acquire(locks);
+		assertThat(locks.waiting()).map(LockWaiter::holder).containsExactly("instance b", "instance b");
+		assertThat(holderReportedTo(singleAttempt(locks))).isEqualTo("instance b");
+		this.granting = true;
+		announce();
+		assertThat(locks.waiting()).map(LockWaiter::holder).containsOnlyNulls();
+		assertThat(holderReportedTo(singleAttempt(locks))).isNull();
+	}
+
+	@Test
+	void callerIsNotShownTheHolderOfAnotherKey() {
+		QuorumLocks locks = locks(Runnable::run);
+		this.holder = "b";
+		locks.acquireAsync(List.of("a", "other"), new LockOptions(LEASE, WAIT));
+		assertThat(holderReportedTo(singleAttempt(locks))).isNull();
+	}
+
+	private static @Nullable String holderReportedTo(CompletableFuture<Lease> attempt) {
+		return ((LockBusyException) attempt.handle((lease, failure) -> failure).join()).getHolder();
+	}
+
+	@Test
 	void nextCallerAsksTheMastersOnceTheyHaveConfirmedTheRelease() {
 		this.granting = true;
 		QuorumLocks locks = locks(Runnable::run);
@@ -429,7 +468,10 @@ class QueueTests implements InvocationHandler, Clocks {
 		}
 		this.calls.add(method.getName());
 		return switch (method.getName()) {
-			case "acquire" -> this.answered.thenApply((now) -> new TimedReply(reply(), this.nanos / 1000));
+			case "acquire" -> {
+				this.lastTicket = ((LockRequest) arguments[0]).ticket();
+				yield this.answered.thenApply((now) -> new TimedReply(reply(), this.nanos / 1000));
+			}
 			case "release" -> this.released;
 			case "ping", "breakLock", "confirm", "extend" -> CompletableFuture.completedStage(true);
 			case "subscribe" -> subscribe(arguments);
@@ -444,7 +486,7 @@ class QueueTests implements InvocationHandler, Clocks {
 		if (this.reserved) {
 			return new Reserved(LEASE, 0, QueueState.NONE);
 		}
-		return (this.holder != null) ? new Busy(null, 0, this.holder, QueueState.NONE, null)
+		return (this.holder != null) ? new Busy(null, 0, this.holder, QueueState.NONE, "instance " + this.holder, false)
 				: new NotAsked("it is away", Duration.ZERO);
 	}
 

@@ -70,7 +70,7 @@ public sealed interface AcquireReply {
 	 *
 	 * @param token the fencing token that the master stored, the last one of those that
 	 * it reserved
-	 * @param queue the queue of other processes
+	 * @param queue the queue, of which only the last ticket is reported
 	 */
 	record Granted(long token, QueueState queue) implements AcquireReply {
 
@@ -94,17 +94,10 @@ public sealed interface AcquireReply {
 	 * @param owner the owner of one of the keys
 	 * @param queue the queue, which now includes this process
 	 * @param instance the name of the holder's instance, or {@code null} if it is unknown
+	 * @param isForeign whether the holder is a client that does not queue on the masters
 	 */
-	record Busy(@Nullable Duration remaining, long token, String owner, QueueState queue,
-			@Nullable String instance) implements AcquireReply {
-
-		/**
-		 * Return whether the holder is a client that does not queue on the masters.
-		 * @return whether the owner has the form of those of Redisson
-		 */
-		public boolean isForeign() {
-			return this.owner.indexOf(':') >= 0;
-		}
+	record Busy(@Nullable Duration remaining, long token, String owner, QueueState queue, @Nullable String instance,
+			boolean isForeign) implements AcquireReply {
 
 		@Override
 		public String toString() {

@@ -19,11 +19,11 @@ package io.github.redlock.quorum.master;
 /**
  * The queue that a master keeps for a lock, as a process sees it.
  *
- * @param ahead how many processes are ahead of this one
+ * @param others how many other processes wait in it
  * @param lastTicket the largest ticket in the queue, or zero if it is empty
  * @since 0.1.0
  */
-public record QueueState(int ahead, long lastTicket) {
+public record QueueState(int others, long lastTicket) {
 
 	/** There is no queue. */
 	public static final QueueState NONE = new QueueState(0, 0);

@@ -50,7 +50,7 @@ public final class RetrySchedule {
 
 	private final List<String> keys;
 
-	private final RoundRequest round;
+	private final Runnable onRoundDue;
 
 	/** The masters on which this process may be next, since the last round began. */
 	private final BitSet ready = new BitSet();
@@ -58,7 +58,7 @@ public final class RetrySchedule {
 	/** The longest pause that the announcements since then allow. */
 	private Duration longestPause = POLL_INTERVAL;
 
-	/** Whether announcements can end the current pause. A back-off ignores them. */
+	/** Whether announcements can end the current pause. */
 	private boolean awaitingTurn;
 
 	private Timer.Cancellable foreignReleases = Timer.Cancellable.NONE;
@@ -71,22 +71,29 @@ public final class RetrySchedule {
 	/** How many rounds in a row were lost without a holder or a reservation. */
 	private int backOffAttempts;
 
+	private boolean polling;
+
+	/**
+	 * Create a schedule.
+	 * @param onRoundDue begins a round, which is followed by {@link #retry} or
+	 * {@link #end()}
+	 */
 	public RetrySchedule(Quorum quorum, Announcements announcements, RandomGenerator random, List<String> keys,
-			RoundRequest round) {
+			Runnable onRoundDue) {
 		this.quorum = quorum;
 		this.announcements = announcements;
 		this.random = random;
 		this.keys = keys;
-		this.round = round;
+		this.onRoundDue = onRoundDue;
 	}
 
 	/**
-	 * Request the first round. A recent foreign holder gets time to acquire the lock.
+	 * Schedule the first round. A recent foreign holder gets time to acquire the lock.
 	 * @param longest the maximum pause before it
 	 */
 	public void begin(Duration longest) {
 		boolean pauses = this.announcements.hadForeignHolder(this.keys);
-		requestRoundAfter(pauses ? Durations.min(this.quorum.nodeTimeout(), longest) : Duration.ZERO);
+		pauseFor(pauses ? Durations.min(this.quorum.nodeTimeout(), longest) : Duration.ZERO);
 	}
 
 	/**
@@ -124,9 +131,10 @@ public final class RetrySchedule {
 		return Duration.ofNanos(this.random.nextLong(maxBackOff().toNanos()) + 1);
 	}
 
+	// ignores announcements, which the release of the lost round itself can cause
 	void backOff(Duration pause) {
 		this.awaitingTurn = false;
-		requestRoundAfter(pause);
+		pauseFor(pause);
 	}
 
 	void awaitTurn(Duration pause, List<Master> granted, boolean foreignHolder) {
@@ -136,14 +144,14 @@ public final class RetrySchedule {
 		}
 		granted.forEach((master) -> this.ready.set(master.index()));
 		this.awaitingTurn = true;
-		requestRoundAfter(isNext() ? Duration.ZERO : Durations.min(pause, this.longestPause));
+		pauseFor(isNext() ? Duration.ZERO : Durations.min(pause, this.longestPause));
 	}
 
 	void announced(Master master, int ahead) {
 		// the processes ahead may have crashed, or other masters may be down
 		this.longestPause = Durations.min(this.longestPause, this.quorum.nodeTimeout().multipliedBy(ahead + 1L));
 		if (this.awaitingTurn && this.longestPause.toNanos() < this.pauseEnd - this.quorum.clocks().nanoTime()) {
-			requestRoundAfter(this.longestPause);
+			pauseFor(this.longestPause);
 		}
 		if (ahead == 0) {
 			ready(master);
@@ -157,7 +165,7 @@ public final class RetrySchedule {
 	void ready(Master master) {
 		this.ready.set(master.index());
 		if (this.awaitingTurn && isNext()) {
-			requestRoundAfter(Duration.ZERO);
+			pauseFor(Duration.ZERO);
 		}
 	}
 
@@ -165,22 +173,28 @@ public final class RetrySchedule {
 		return this.ready.cardinality() >= this.quorum.majority();
 	}
 
-	private void requestRoundAfter(Duration expected) {
+	private void pauseFor(Duration expected) {
 		this.pause.cancel();
+		this.polling = expected.compareTo(POLL_INTERVAL) >= 0;
 		if (expected.isNegative() || expected.isZero()) {
-			requestRound(false);
+			roundIsDue();
 			return;
 		}
-		// if nothing is expected to happen soon, the masters are merely polled
-		boolean poll = expected.compareTo(POLL_INTERVAL) >= 0;
-		Duration delay = poll ? POLL_INTERVAL : expected;
-		this.pause = this.quorum.loop().scheduleForCaller(() -> requestRound(poll), delay);
+		Duration delay = Durations.min(expected, POLL_INTERVAL);
+		this.pause = this.quorum.loop().scheduleForCaller(this::roundIsDue, delay);
 		this.pauseEnd = this.quorum.clocks().nanoTime() + delay.toNanos();
 	}
 
-	private void requestRound(boolean poll) {
+	private void roundIsDue() {
 		this.awaitingTurn = false;
-		this.round.request(poll);
+		this.onRoundDue.run();
+	}
+
+	/**
+	 * Return whether the round is only due because the poll interval has elapsed.
+	 */
+	public boolean isPolling() {
+		return this.polling;
 	}
 
 	/**
@@ -193,20 +207,6 @@ public final class RetrySchedule {
 			this.foreignReleases.cancel();
 			this.announcements.rememberForeignHolder(this.keys);
 		}
-	}
-
-	/**
-	 * Requests a round, which is followed by {@link #retry} or {@link #end()}.
-	 */
-	@FunctionalInterface
-	public interface RoundRequest {
-
-		/**
-		 * Request a round.
-		 * @param poll whether it is only due because the poll interval has elapsed
-		 */
-		void request(boolean poll);
-
 	}
 
 }

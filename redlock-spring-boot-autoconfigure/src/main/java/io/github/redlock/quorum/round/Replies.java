@@ -244,16 +244,16 @@ public final class Replies {
 	public RedLockException failure(Verdict verdict, List<String> keys, Duration lease, String tried) {
 		Busy holder = holder();
 		if (verdict.isContended() && holder != null) {
-			return new LockBusyException("The lock on " + keys + " is " + holder
-					+ "; other processes ahead in the queue: " + holder.queue().ahead() + "; gave up " + tried, keys,
-					holder.instance());
+			String message = "The lock on %s is %s; other instances waiting: %d; gave up %s".formatted(keys, holder,
+					holder.queue().others(), tried);
+			return new LockBusyException(message, keys, holder.instance(), holder.remaining(), holder.queue().others());
 		}
 		Map<String, String> answers = answers("granted");
 		StringJoiner text = new StringJoiner("; ", " (", ")");
 		answers.forEach((master, answer) -> text.add(master + ": " + answer));
 		if (verdict.isContended()) {
 			return new LockBusyException("The lock on " + keys + " is still held or reserved elsewhere " + tried + text,
-					keys);
+					keys, null, null, (int) max((reply) -> reply.queue().others()));
 		}
 		String required = this.quorum.majority() + " of " + this.quorum.size();
 		String reason = switch (verdict) {

@@ -210,6 +210,14 @@ public final class Round {
 	}
 
 	/**
+	 * Return whether the reason why this round was lost applies to other keys, too.
+	 */
+	public boolean wouldRefuse(List<String> keys) {
+		Verdict reason = this.verdict.join();
+		return reason.isWithoutQuorum() || (reason.isContended() && keys.containsAll(this.request.keys()));
+	}
+
+	/**
 	 * Return a future that completes when every master has answered or timed out.
 	 */
 	public CompletableFuture<?> allReplies() {

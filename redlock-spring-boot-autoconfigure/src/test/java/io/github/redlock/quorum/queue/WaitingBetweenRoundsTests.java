@@ -269,7 +269,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 	 */
 	private RetrySchedule schedule() {
 		RetrySchedule schedule = new RetrySchedule(this.quorum, this.announcements, new Random(1), KEYS,
-				(poll) -> this.asked++);
+				() -> this.asked++);
 		this.callers.firsts().forEach(this.callers::leave);
 		this.callers.enter(new Caller(KEYS, schedule));
 		return schedule;

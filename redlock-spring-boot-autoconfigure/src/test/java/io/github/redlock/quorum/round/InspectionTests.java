@@ -45,7 +45,7 @@ class InspectionTests {
 
 	private static final Granted FREE = new Granted(1);
 
-	private static final Busy HELD = new Busy(Duration.ofSeconds(5), 1, "owner", QueueState.NONE, null);
+	private static final Busy HELD = new Busy(Duration.ofSeconds(5), 1, "owner", QueueState.NONE, null, false);
 
 	@Test
 	void reportsTheHolderEvenIfAMasterIsMissing() {

@@ -56,7 +56,7 @@ class RoundTests implements Clocks {
 
 	private static final LockRequest REQUEST = new LockRequest(List.of("a"), "owner", Duration.ofSeconds(5));
 
-	private static final Busy HELD = new Busy(Duration.ofSeconds(1), 1, "another", QueueState.NONE, null);
+	private static final Busy HELD = new Busy(Duration.ofSeconds(1), 1, "another", QueueState.NONE, null, false);
 
 	private final RecordingMaster master = new RecordingMaster();
 
@@ -161,7 +161,7 @@ class RoundTests implements Clocks {
 	void missingQuorumDoesNotLookLikeAHeldLock() {
 		List<RecordingMaster> masters = List.of(new RecordingMaster(), new RecordingMaster(), new RecordingMaster());
 		CompletableFuture<Verdict> verdict = this.loop.submit(round(quorum(masters), REQUEST)::begin);
-		masters.get(0).acquired.complete(new Busy(Duration.ofSeconds(5), 1, "other", QueueState.NONE, null));
+		masters.get(0).acquired.complete(new Busy(Duration.ofSeconds(5), 1, "other", QueueState.NONE, null, false));
 		masters.get(1).acquired.completeExceptionally(new ErrorReplyException("OOM"));
 		assertThat(verdict).isNotDone();
 		masters.get(2).acquired.completeExceptionally(new ErrorReplyException("OOM"));
@@ -272,7 +272,7 @@ class RoundTests implements Clocks {
 
 	@Test
 	void repairsAMasterOnceAtATime() {
-		Busy refusal = new Busy(Duration.ofSeconds(1), 1, "another", QueueState.NONE, null);
+		Busy refusal = new Busy(Duration.ofSeconds(1), 1, "another", QueueState.NONE, null, false);
 		RecordingMaster refusing = RecordingMaster.answering(refusal);
 		Round round = round(quorum(List.of(granting(), granting(), refusing)), REQUEST);
 		assertThat(this.loop.submit(round::begin)).isCompletedWithValue(Verdict.WON);
@@ -335,14 +335,14 @@ class RoundTests implements Clocks {
 		Round round = round(quorum(List.of(granting(3), granting(7), this.master)), REQUEST);
 		this.loop.submit(round::begin);
 		assertThat(round.replies().max(AcquireReply::token)).isEqualTo(7);
-		this.master.acquired.complete(new Busy(Duration.ofSeconds(1), 8, "another", QueueState.NONE, null));
+		this.master.acquired.complete(new Busy(Duration.ofSeconds(1), 8, "another", QueueState.NONE, null, false));
 		assertThat(round.replies().max(AcquireReply::token)).isEqualTo(8);
 	}
 
 	@Test
 	void endsASplitVoteWithoutAMasterThatIsSlow() {
 		RecordingMaster refusing = RecordingMaster
-			.answering(new Busy(Duration.ofSeconds(1), 1, "another", QueueState.NONE, null));
+			.answering(new Busy(Duration.ofSeconds(1), 1, "another", QueueState.NONE, null, false));
 		CompletableFuture<Verdict> verdict = this.loop
 			.submit(round(quorum(List.of(granting(), refusing, this.master)), REQUEST)::begin);
 		assertThat(verdict).isNotDone();
