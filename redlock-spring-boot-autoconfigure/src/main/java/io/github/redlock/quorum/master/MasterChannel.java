@@ -53,8 +53,8 @@ final class MasterChannel {
 	/** Divides the node timeout into the intervals at which timeouts are checked. */
 	private static final int CHECKS_PER_TIMEOUT = 5;
 
-	/** Far more than a master has overdue that is merely late, but keeps up. */
-	private static final int MAX_OVERDUE = 256;
+	/** Far longer than the latency of any master that keeps up. */
+	private static final Duration MAX_BACKLOG = Duration.ofSeconds(10);
 
 	private final LockNode node;
 
@@ -140,7 +140,7 @@ final class MasterChannel {
 	 * make room in the window, so the window does not limit them.
 	 */
 	boolean isBacklogged() {
-		return this.overdue.size() >= MAX_OVERDUE;
+		return !this.overdue.isEmpty() && this.clocks.nanoTime() - this.overdue.peek() > MAX_BACKLOG.toNanos();
 	}
 
 	/**
