@@ -19,6 +19,8 @@ package io.github.redlock.quorum.master;
 import java.time.Duration;
 import java.util.List;
 
+import io.github.redlock.quorum.time.Durations;
+
 /**
  * A request for a lock, as the masters receive it.
  *
@@ -34,6 +36,8 @@ import java.util.List;
 public record LockRequest(List<String> keys, String owner, Duration lease, long ticket, int tokens) {
 
 	private static final int PROCESS_DIGITS = 8;
+
+	private static final Duration LONGEST_TOMBSTONE = Duration.ofMinutes(1);
 
 	/**
 	 * Create a request that ignores the queues.
@@ -52,6 +56,15 @@ public record LockRequest(List<String> keys, String owner, Duration lease, long 
 
 	public LockRequest withTokens(int other) {
 		return new LockRequest(this.keys, this.owner, this.lease, this.ticket, other);
+	}
+
+	/**
+	 * Limit the lease for a release, whose tombstone lasts that long. Most lost rounds
+	 * leave one on the slowest master, and {@code atLeast} can make a lease last for
+	 * months.
+	 */
+	LockRequest forRelease() {
+		return withLease(Durations.min(this.lease, LONGEST_TOMBSTONE));
 	}
 
 	/**

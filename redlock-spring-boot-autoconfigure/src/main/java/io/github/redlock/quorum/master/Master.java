@@ -174,7 +174,8 @@ public final class Master implements MasterChannel.Listener {
 	 * Release a lock, as {@link LockNode#release} does.
 	 */
 	public void release(LockRequest request, int unanswered, boolean stayQueued, Consumer<@Nullable Boolean> callback) {
-		this.channel.send(Priority.RELEASE, request, () -> this.node.release(request, unanswered, stayQueued),
+		LockRequest release = request.forRelease();
+		this.channel.send(Priority.RELEASE, release, () -> this.node.release(release, unanswered, stayQueued),
 				(held, failure) -> {
 					if (held != null) {
 						this.pendingReleases.remove(request.owner());
@@ -306,7 +307,7 @@ public final class Master implements MasterChannel.Listener {
 	}
 
 	private String suspensionReason() {
-		String reason = isSilent() ? "no answer for " + silence().toMillis() + " ms" : "too many answers are overdue";
+		String reason = isSilent() ? "no answer for " + silence().toMillis() + " ms" : "its answers are seconds late";
 		return (this.lastFailure != null) ? reason + ", last failure: " + this.lastFailure : reason;
 	}
 
@@ -347,6 +348,7 @@ public final class Master implements MasterChannel.Listener {
 		}
 		else if (this.suspended) {
 			this.lastFailure = OutageLogger.describe(failure);
+			missed();
 		}
 	}
 

@@ -92,7 +92,8 @@ final class PendingReleases {
 	}
 
 	private void send(LockRequest request) {
-		this.channel.send(Priority.RELEASE, request, () -> this.node.release(request, LockNode.ALWAYS_TOMBSTONE, false),
+		LockRequest release = request.forRelease();
+		this.channel.send(Priority.RELEASE, release, () -> this.node.release(release, LockNode.ALWAYS_TOMBSTONE, false),
 				(released, failure) -> retried(request, failure));
 		this.inFlight.add(request.owner());
 	}

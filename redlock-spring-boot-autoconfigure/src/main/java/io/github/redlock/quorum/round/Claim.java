@@ -126,11 +126,7 @@ final class Claim {
 			// after a repair, a lock does not show which of the requests has arrived
 			int toRefuse = (this.unanswered > 0 && this.lastRepair != null) ? LockNode.ALWAYS_TOMBSTONE
 					: this.unanswered;
-			// the slowest master of each lost round stores a tombstone, and atLeast can
-			// be long
-			LockRequest request = this.round.request()
-				.withLease(Durations.min(this.round.request().lease(), this.maxLease));
-			this.master.release(request, toRefuse, stayQueued, (held) -> {
+			this.master.release(this.round.request(), toRefuse, stayQueued, (held) -> {
 				released(held);
 				answer.accept((held != null) ? Boolean.TRUE : null);
 			});
@@ -153,9 +149,7 @@ final class Claim {
 		if (held != null) {
 			this.absentAtRelease = !held;
 		}
-		// a request that the release has overtaken needs a tombstone for its whole lease
-		boolean outlastsTombstone = this.unanswered > 0 && this.round.request().lease().compareTo(this.maxLease) > 0;
-		if ((held == null && mayHoldLock()) || outlastsTombstone) {
+		else if (mayHoldLock()) {
 			releaseLater();
 		}
 	}

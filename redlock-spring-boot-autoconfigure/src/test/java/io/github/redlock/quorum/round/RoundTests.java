@@ -195,26 +195,12 @@ class RoundTests implements Clocks {
 
 	@Test
 	void refusedRequestForADayLeavesNoTombstoneForADay() {
-		this.master.released = new CompletableFuture<>();
-		loseRoundForADay();
-		this.master.acquired.complete(HELD);
-		this.master.released.toCompletableFuture().complete(false);
-		this.loop.execute(this.masters.get(0)::maintain);
-		assertThat(this.master.releasedLeases).containsExactly(SETTINGS.maxLease());
-	}
-
-	@Test
-	void requestForADayThatItsReleaseHasOvertakenIsRefusedForADay() {
-		this.master.released = CompletableFuture.completedStage(false);
-		loseRoundForADay();
-		this.loop.execute(this.masters.get(0)::maintain);
-		assertThat(this.master.releasedLeases).anyMatch((lease) -> lease.toDays() == 1);
-	}
-
-	private void loseRoundForADay() {
+		this.master.released = CompletableFuture.failedStage(new IllegalStateException("away"));
 		Quorum quorum = quorum(List.of(this.master, RecordingMaster.answering(HELD), RecordingMaster.answering(HELD)));
 		assertThat(this.loop.submit(round(quorum, REQUEST.withLease(Duration.ofDays(1)))::begin))
 			.isCompletedWithValue(Verdict.BUSY);
+		this.loop.execute(this.masters.get(0)::maintain);
+		assertThat(this.master.releasedLeases).containsExactly(Duration.ofMinutes(1), Duration.ofMinutes(1));
 	}
 
 	@Test
