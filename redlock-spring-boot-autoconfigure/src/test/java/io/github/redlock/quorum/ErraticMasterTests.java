@@ -17,10 +17,12 @@
 package io.github.redlock.quorum;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.Lease;
+import io.github.redlock.quorum.time.Durations;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,43 +47,73 @@ class ErraticMasterTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(ints = { 20, 40, 80 })
+	@ValueSource(ints = { 40, 80 })
 	void masterThatCannotKeepUpHasALimitedBacklog(int millisPerRequest) {
 		QuorumLocks locks = this.world.process();
 		this.world.slowDownMaster(Duration.ofMillis(millisPerRequest));
-		for (int i = 0; i < 30_000; i++) {
-			assertThat(locks.acquireAsync(List.of("key " + i), ONCE).thenAccept(Lease::closeAsync)).isCompleted();
-			this.world.run(Duration.ofMillis(10));
-			assertThat(this.world.backlog()).isLessThan(Duration.ofMinutes(1));
-		}
+		Duration atFirst = longestBacklogInFiveMinutes(locks);
+		Duration later = longestBacklogInFiveMinutes(locks);
+		assertThat(later).isLessThan(atFirst.plus(atFirst.dividedBy(2)));
 		this.world.slowDownMaster(FAST);
 		this.world.crashFastMaster();
-		CompletableFuture<Lease> free = locks.acquireAsync(List.of("free"), ONCE.withWaitFor(Duration.ofMinutes(1)));
-		this.world.run(Duration.ofMinutes(1));
+		Duration catchingUp = this.world.backlog().abs().plusSeconds(1);
+		CompletableFuture<Lease> free = locks.acquireAsync(List.of("free"), ONCE.withWaitFor(catchingUp));
+		this.world.run(catchingUp);
 		assertThat(free).isCompleted();
 	}
 
-	@Test
-	void masterWhoseClockJumpsWithEveryReplyIsPutIntoQuarantine() {
-		beginToJump();
-		this.world.run(Duration.ofSeconds(1));
-		assertThat(this.world.quarantines()).isPositive();
+	private Duration longestBacklogInFiveMinutes(QuorumLocks locks) {
+		Duration longest = Duration.ZERO;
+		for (int i = 0; i < 15_000; i++) {
+			assertThat(locks.acquireAsync(List.of("key " + i), ONCE).thenAccept(Lease::closeAsync)).isCompleted();
+			this.world.run(Duration.ofMillis(20));
+			longest = Durations.max(longest, this.world.backlog());
+		}
+		return longest;
 	}
 
 	@Test
-	void masterWhoseClockJumpsWithEveryReplyCausesNoFloodOfPolls() {
-		beginToJump();
-		this.world.run(Duration.ofSeconds(1));
+	void masterThatIsLateButKeepsUpCostsNoLease() {
+		this.world.crashFastMaster();
+		QuorumLocks locks = this.world.process();
+		List<Lease> leases = new ArrayList<>();
+		for (int i = 0; i < 1000; i++) {
+			leases.add(locks.acquireAsync(List.of("key " + i), ONCE).join());
+			this.world.run(Duration.ofMillis(2));
+		}
+		this.world.slowDownMaster(Duration.ofNanos(1000));
+		for (int millis = 0; millis <= 2000; millis += 20) {
+			this.world.delayMessages(Duration.ofMillis(millis), Duration.ofMillis(millis));
+			this.world.run(Duration.ofMillis(100));
+		}
+		this.world.run(Duration.ofSeconds(20));
+		assertThat(leases).filteredOn(Lease::isLost).isEmpty();
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 80 })
+	void masterWhoseClockJumpsWithEveryReplyIsPutIntoQuarantine(int latencyMillis) {
+		beginToJump(latencyMillis);
+		this.world.run(Duration.ofSeconds(2));
+		assertThat(this.world.quarantines()).isPositive();
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 80 })
+	void masterWhoseClockJumpsWithEveryReplyCausesNoFloodOfPolls(int latencyMillis) {
+		beginToJump(latencyMillis);
+		this.world.run(Duration.ofSeconds(2));
 		int before = this.world.inspections();
 		this.world.run(Duration.ofSeconds(10));
 		assertThat(this.world.inspections() - before).isLessThan(100);
 	}
 
-	private void beginToJump() {
+	private void beginToJump(int latencyMillis) {
 		this.world.process();
 		this.world.slowDownMaster(FAST);
+		this.world.delayMessages(Duration.ofMillis(latencyMillis), Duration.ofMillis(latencyMillis));
 		this.world.run(Duration.ofSeconds(1));
-		this.world.setMasterClockBeforeEachReply(Duration.ofMillis(100));
+		this.world.setMasterClockBeforeEachReply(Duration.ofSeconds(1));
 	}
 
 }

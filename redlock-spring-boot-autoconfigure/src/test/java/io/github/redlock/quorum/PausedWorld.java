@@ -34,6 +34,7 @@ import java.util.function.ObjIntConsumer;
 
 import io.github.redlock.RedLockListener;
 import io.github.redlock.memory.LockTable;
+import io.github.redlock.quorum.master.ErrorReplyException;
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.TimedReply;
@@ -102,6 +103,8 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	private int inspections;
 
 	private int quarantines;
+
+	private int renewals;
 
 	private long reads;
 
@@ -239,6 +242,10 @@ final class PausedWorld implements InvocationHandler, Clocks {
 		return this.inspections;
 	}
 
+	int renewals() {
+		return this.renewals;
+	}
+
 	int quarantines() {
 		return this.quarantines;
 	}
@@ -338,8 +345,11 @@ final class PausedWorld implements InvocationHandler, Clocks {
 			}
 			case "confirm" ->
 				CompletableFuture.completedStage(table.confirm((LockRequest) arguments[0], (Long) arguments[1]));
-			case "extend" -> this.losesRenewals ? CompletableFuture.failedStage(new IllegalStateException("lost"))
-					: extend(table, (LockRequest) arguments[0]);
+			case "extend" -> {
+				this.renewals++;
+				yield this.losesRenewals ? CompletableFuture.failedStage(new ErrorReplyException("MISCONF"))
+						: extend(table, (LockRequest) arguments[0]);
+			}
 			case "release" -> CompletableFuture.completedStage(
 					table.release((LockRequest) arguments[0], (Integer) arguments[1], (Boolean) arguments[2]));
 			case "breakLock" -> CompletableFuture.completedStage(table.breakLock((String) arguments[0]));

@@ -48,6 +48,11 @@ public final class ObservedClock {
 	 */
 	private static final long MAX_SILENCE_MICROS = TimeUnit.MINUTES.toMicros(1);
 
+	/** A clock is erratic after so many steps without a calm period between them. */
+	private static final int ERRATIC_STEPS = 10;
+
+	private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(2);
+
 	/** The offset to the monotonic clock, by all replies. */
 	private MicrosRange offset = MicrosRange.ZERO;
 
@@ -78,6 +83,9 @@ public final class ObservedClock {
 	/** When the last of these steps was detected, by the monotonic clock in ns. */
 	private long detected;
 
+	/** The steps since the last calm period, whether they were accepted or not. */
+	private long recentSteps;
+
 	/**
 	 * Record the time in a reply.
 	 * @param sent when the request was sent, by the monotonic clock
@@ -85,6 +93,9 @@ public final class ObservedClock {
 	 * @param time the time in the reply, in microseconds since the epoch
 	 */
 	public void replied(long sent, long received, long time) {
+		if (received - this.detected > CALM_NANOS) {
+			this.recentSteps = 0;
+		}
 		this.observed = new MicrosRange(time - micros(received) - 1, time - micros(sent) + 1);
 		if (this.lastSent == null) {
 			this.offset = this.observed;
@@ -112,6 +123,7 @@ public final class ObservedClock {
 		}
 		this.distance += Math.abs(micros);
 		this.detected = now;
+		this.recentSteps++;
 	}
 
 	private static long drift(long since, long now) {
@@ -186,6 +198,22 @@ public final class ObservedClock {
 	 */
 	public boolean hasSteppedSince(long nanos) {
 		return this.step != 0 && this.detected - nanos > 0;
+	}
+
+	/**
+	 * Return whether such a step may be a suspension, which other clocks have yet to
+	 * show.
+	 */
+	public boolean suggestsSuspensionSince(long nanos) {
+		return hasSteppedSince(nanos) && !isErratic();
+	}
+
+	/**
+	 * Return whether this clock keeps jumping, so that nobody should wait until it is
+	 * steady.
+	 */
+	public boolean isErratic() {
+		return this.recentSteps >= ERRATIC_STEPS;
 	}
 
 	/**

@@ -69,7 +69,7 @@ public final class VotingRight {
 	}
 
 	/**
-	 * Set the action for each reply that shows a further step of the master's clock.
+	 * Set the action for each step of the master's clock, unless that is erratic.
 	 */
 	public void setOnClockStep(Runnable action) {
 		this.onClockStep = action;
@@ -102,7 +102,7 @@ public final class VotingRight {
 		else if (reply instanceof Unreplicated) {
 			this.master.logOutage("does not vote", reply);
 		}
-		if (this.clock.hasSteppedSince(sent)) {
+		if (this.clock.suggestsSuspensionSince(sent)) {
 			this.onClockStep.run();
 		}
 	}

@@ -40,16 +40,10 @@ final class ClockComparison {
 	/** A shorter pause does not matter, since masters keep locks for longer. */
 	private static final long ACCURACY_MICROS = 10_000;
 
-	/** More than a suspension can cause, whose step each master shows only once. */
-	private static final int MAX_POSTPONEMENTS = 10;
-
 	private final Quorum quorum;
 
 	/** The time that this process has counted, mostly by its wall clock. */
 	private final ObservedClock own = new ObservedClock();
-
-	/** For how many polls in a row a clock has made a further step. */
-	private long unsteadyPolls;
 
 	ClockComparison(Quorum quorum) {
 		this.quorum = quorum;
@@ -80,10 +74,11 @@ final class ClockComparison {
 		readOwn();
 		List<Master> answered = replies.masters(AcquireReply::showsState);
 		List<ObservedClock> clocks = answered.stream().map((master) -> master.votingRight().clock()).toList();
-		boolean unsteady = this.own.hasSteppedSince(asked.nanos())
-				|| clocks.stream().anyMatch((clock) -> clock.hasSteppedSince(asked.nanos()));
-		this.unsteadyPolls = unsteady ? this.unsteadyPolls + 1 : 0;
-		if ((unsteady && waitsForSteadyClocks()) || answered.size() < this.quorum.majority()) {
+		// other replies may be from before the machine was suspended; the reply that
+		// showed the step has made MasterWatch ask all masters again
+		boolean tooEarly = this.own.suggestsSuspensionSince(asked.nanos())
+				|| clocks.stream().anyMatch((clock) -> clock.suggestsSuspensionSince(asked.nanos()));
+		if (tooEarly || answered.size() < this.quorum.majority()) {
 			return;
 		}
 		MicrosRange suspension = suspension(clocks);
@@ -99,15 +94,6 @@ final class ClockComparison {
 		boolean believed = majorityAgrees || answered.size() == this.quorum.size();
 		accept(answered, believed ? suspension : MicrosRange.ZERO);
 		this.own.accept();
-	}
-
-	/**
-	 * Return whether a step postpones the comparison until the masters are asked again.
-	 * The other replies may be from before the machine was suspended.
-	 * @return {@code false} while a clock jumps with every reply
-	 */
-	boolean waitsForSteadyClocks() {
-		return this.unsteadyPolls <= MAX_POSTPONEMENTS;
 	}
 
 	/**

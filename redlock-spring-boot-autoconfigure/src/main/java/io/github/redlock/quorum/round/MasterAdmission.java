@@ -67,10 +67,11 @@ final class MasterAdmission {
 		return reply instanceof Unknown unknown && unknown.mayHaveData() && unknown.condition() == Condition.FAILING;
 	}
 
+	// one whose clock is erratic would never be new for long enough, and is left out
 	private static Map<VotingRight, NewMaster> newMasters(Replies replies, Quorum quorum) {
 		Map<VotingRight, NewMaster> newMasters = new LinkedHashMap<>();
 		for (Master master : quorum.masters()) {
-			if (replies.of(master) instanceof NewMaster reply) {
+			if (replies.of(master) instanceof NewMaster reply && !master.votingRight().clock().isErratic()) {
 				newMasters.put(master.votingRight(), reply);
 			}
 		}
@@ -87,7 +88,7 @@ final class MasterAdmission {
 	 */
 	static boolean settle(Quorum quorum, Replies replies, Duration age, Duration settling) {
 		Map<VotingRight, NewMaster> newMasters = newMasters(replies, quorum);
-		boolean othersDead = newMasters.size() + replies.count(MasterAdmission::isDead) == quorum.size();
+		boolean othersDead = replies.count((reply) -> reply instanceof NewMaster || isDead(reply)) == quorum.size();
 		if (quorum.masters().stream().anyMatch((master) -> master.votingRight().hasHadData())) {
 			// another process may be admitting all masters at this moment
 			Duration delay = othersDead ? Duration.ZERO : SETTLING;

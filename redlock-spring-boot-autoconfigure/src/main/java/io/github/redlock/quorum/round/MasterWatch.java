@@ -60,7 +60,7 @@ public final class MasterWatch {
 	 * Begin to ask the masters periodically.
 	 */
 	public void begin() {
-		this.quorum.masters().forEach((master) -> master.votingRight().setOnClockStep(this::clockStepped));
+		this.quorum.masters().forEach((master) -> master.votingRight().setOnClockStep(() -> pollAfter(Duration.ZERO)));
 		repeat(this::poll, Duration.ZERO, INTERVAL);
 		repeat(() -> this.quorum.masters().forEach(Master::maintain), MAINTENANCE_INTERVAL, MAINTENANCE_INTERVAL);
 	}
@@ -76,12 +76,6 @@ public final class MasterWatch {
 				task.run();
 			}
 		}, delay);
-	}
-
-	private void clockStepped() {
-		if (this.comparison.waitsForSteadyClocks()) {
-			pollAfter(Duration.ZERO);
-		}
 	}
 
 	private void pollAfter(Duration delay) {

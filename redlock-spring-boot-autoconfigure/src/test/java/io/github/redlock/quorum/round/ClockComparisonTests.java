@@ -266,6 +266,23 @@ class ClockComparisonTests implements Clocks {
 	}
 
 	@Test
+	void waitsForAllRepliesAfterASuspensionEvenIfOneClockKeepsJumping() {
+		for (int i = 0; i < 20; i++) {
+			Moment asked = this.comparison.begin();
+			this.masters.get(2).millisAhead += 10_000;
+			ask(0, 1, 2);
+			compare(asked, 0, 1, 2);
+		}
+		assertThat(quarantined()).containsExactly(2);
+		Moment asked = this.comparison.begin();
+		ask(0);
+		suspend(Duration.ofSeconds(600));
+		ask(1, 2);
+		compare(asked, 0, 1, 2);
+		assertThat(compare(0, 1, 2)).doesNotContain(0, 1);
+	}
+
+	@Test
 	void quarantinesAMasterWhoseClockStepWasReverted() {
 		this.masters.get(0).millisAhead = 10_000;
 		ask(0);

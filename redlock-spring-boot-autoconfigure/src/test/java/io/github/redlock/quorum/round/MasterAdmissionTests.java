@@ -62,6 +62,17 @@ class MasterAdmissionTests {
 	}
 
 	@Test
+	void admitsTheOthersIfTheClockOfOneKeepsJumping() {
+		this.masters.get(2).acquired.complete(SETTLED);
+		for (int i = 0; i < 20; i++) {
+			this.masters.get(2).millisAhead += 10_000;
+			RecordingMaster.inspect(this.quorum, 2);
+		}
+		settle(SHORT, SETTLED, SETTLED, new NewMaster(2, SHORT));
+		assertThat(this.masters).map((master) -> master.calls.contains("admit")).containsExactly(true, true, false);
+	}
+
+	@Test
 	void doesNotAdmitMastersBeforeTheyHaveBeenNewForASecond() {
 		assertThat(settle(SHORT, SETTLED, SETTLED, new NewMaster(2, Duration.ofMillis(900)))).isFalse();
 		assertCalls(null, null, null);
