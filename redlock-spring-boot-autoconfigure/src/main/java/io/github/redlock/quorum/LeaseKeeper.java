@@ -104,9 +104,14 @@ final class LeaseKeeper {
 	private void renewPeriodically() {
 		Futures.done().thenCompose((begun) -> renew()).whenComplete((renewed, failure) -> {
 			this.failures = (failure == null && renewed) ? 0 : this.failures + 1;
-			scheduleRenewal((this.failures == 0) ? interval() : Durations
-				.min(this.quorum.settings().maxBackOff(this.failures), Durations.divide(interval(), MIN_RETRIES)));
+			scheduleRenewal((this.failures == 0) ? interval() : backOff());
 		});
+	}
+
+	// a retained lock does not expire, so its retries can go on for as long as atLeast
+	private Duration backOff() {
+		Duration longest = Durations.divide(interval(), MIN_RETRIES);
+		return this.retained ? longest : Durations.min(this.quorum.settings().maxBackOff(this.failures), longest);
 	}
 
 	// each request for a retained lock covers the rest of atLeast, so that few suffice

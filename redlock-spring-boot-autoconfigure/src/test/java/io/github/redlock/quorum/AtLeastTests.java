@@ -75,6 +75,14 @@ class AtLeastTests {
 	}
 
 	@Test
+	void retriesTheRenewalOfAClosedLeaseSlowly() {
+		this.client.lock("a").atLeast(Duration.ofDays(1)).acquire().close();
+		this.world.loseRenewals(true);
+		this.world.run(PausedWorld.LEASE.multipliedBy(10));
+		assertThat(this.world.renewals()).as("twelve in each maximum lease").isBetween(30, 120);
+	}
+
+	@Test
 	void holdsTheLockForANewMinimumEvenIfTheProcessEnds() {
 		Duration atLeast = PausedWorld.LEASE.multipliedBy(50);
 		Lease lease = this.client.lock("a").acquire();
