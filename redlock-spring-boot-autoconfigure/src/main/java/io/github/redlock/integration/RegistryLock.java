@@ -100,9 +100,8 @@ public class RegistryLock implements Lock {
 	private void lockInterruptibly(@Nullable Duration ttl) throws InterruptedException {
 		Hold hold = hold();
 		if (hold == null) {
-			// the first attempt reports a missing quorum soon; the next ones are longer,
-			// since
-			// each one joins the end of the queue
+			// the first attempt reports a missing quorum soon; the next ones are long,
+			// since each one joins the end of the queue
 			LockSpec lock = this.registry.specify(this.key, ttl);
 			while (!acquire(lock, ttl)) {
 				lock = this.registry.specify(this.key, ttl).waitFor(WAIT_WHILE_HELD);

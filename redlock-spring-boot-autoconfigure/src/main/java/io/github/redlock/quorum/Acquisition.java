@@ -383,7 +383,7 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	@Nullable LockWaiter waiter() {
-		Busy holder = reasonToWait().map((lost) -> lost.replies().holder()).orElse(null);
+		Busy holder = reasonToWait().map(Round::holder).orElse(null);
 		return this.doneWaiting ? null : LockWaiter.of(this.options.name(), this.keys, elapsed(), holder);
 	}
 

@@ -80,8 +80,8 @@
  * <dd>A mark that a release leaves on a master for requests that may still arrive. The
  * master refuses them ({@code AcquireReply.AlreadyReleased}).
  * <dt>suspended master
- * <dd>One that has not answered several requests in a row. It takes no part in rounds or
- * renewals until it answers again.
+ * <dd>One that has not answered several requests in a row, or has fallen far behind. It
+ * takes no part in rounds or renewals until it has caught up.
  * <dt>foreign holder
  * <dd>A client that holds a lock without queueing on the masters, such as Redisson.
  * <dt>ticket

@@ -132,7 +132,7 @@ record LockOperation<R>(String name, LockRequest request, long[] arguments, bool
 		String[] parts = reply.split(" ", PARTS_OF_BUSY);
 		return switch (parts[0]) {
 			case "held" -> new Busy(remaining(parts), number(parts, 2), parts[3], queue(parts, 4),
-					instance(parts[6], parts[7]), isForeign(parts[3], parts[7]));
+					instance(parts[6], parts[7]), isForeign(parts[6], parts[7]));
 			case "granted" -> new Granted(number(parts, 1), new QueueState(0, number(parts, 2)));
 			case "recovering" ->
 				new Recovering(Duration.ofMillis(number(parts, 1)), Duration.ofMillis(number(parts, 2)));

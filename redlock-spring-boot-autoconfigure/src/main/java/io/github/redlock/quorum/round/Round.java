@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.quorum.master.AcquireReply;
+import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.Master;
@@ -215,6 +216,13 @@ public final class Round {
 	public boolean wouldRefuse(List<String> keys) {
 		Verdict reason = this.verdict.join();
 		return reason.isWithoutQuorum() || (reason.isContended() && keys.containsAll(this.request.keys()));
+	}
+
+	/**
+	 * Return the holder to which this round was lost, or {@code null} if none is known.
+	 */
+	public @Nullable Busy holder() {
+		return this.verdict.join().isContended() ? this.replies.holder() : null;
 	}
 
 	/**
