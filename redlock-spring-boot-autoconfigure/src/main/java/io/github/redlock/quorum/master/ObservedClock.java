@@ -83,7 +83,7 @@ public final class ObservedClock {
 	/** When the last of these steps was detected, by the monotonic clock in ns. */
 	private long detected;
 
-	/** The steps since the last calm period, whether they were accepted or not. */
+	/** The steps since the last calm period that no suspension has explained. */
 	private long recentSteps;
 
 	/**
@@ -233,6 +233,9 @@ public final class ObservedClock {
 	 * @param suspension for how long it stood still; zero if it did not
 	 */
 	public void accept(MicrosRange suspension) {
+		if (hasStepped()) {
+			this.recentSteps = 0;
+		}
 		if (this.lastSent != null) {
 			// replies during the suspension are less accurate
 			this.offset = this.observed

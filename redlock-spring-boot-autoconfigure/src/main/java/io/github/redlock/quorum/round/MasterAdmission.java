@@ -37,7 +37,8 @@ import io.github.redlock.quorum.time.Durations;
  * <li>This process has seen data on any master. The leases of the new ones may be lost,
  * so they may vote only after all of them have expired.
  * <li>A majority has had no data for a second, and all others are unreachable or have
- * been silent for a second. This is a new installation, and all new masters may vote.
+ * been silent for a second. This is a new installation, and all new masters may vote,
+ * except those whose clocks are erratic.
  * <li>Another master answers without showing its state, for instance because it rejects
  * the login. It may know of leases, so the new masters may vote only once they have been
  * empty for longer than the longest lease. One that is merely slow delays the decision
@@ -67,11 +68,10 @@ final class MasterAdmission {
 		return reply instanceof Unknown unknown && unknown.mayHaveData() && unknown.condition() == Condition.FAILING;
 	}
 
-	// one whose clock is erratic would never be new for long enough, and is left out
 	private static Map<VotingRight, NewMaster> newMasters(Replies replies, Quorum quorum) {
 		Map<VotingRight, NewMaster> newMasters = new LinkedHashMap<>();
 		for (Master master : quorum.masters()) {
-			if (replies.of(master) instanceof NewMaster reply && !master.votingRight().clock().isErratic()) {
+			if (replies.of(master) instanceof NewMaster reply) {
 				newMasters.put(master.votingRight(), reply);
 			}
 		}
@@ -88,7 +88,7 @@ final class MasterAdmission {
 	 */
 	static boolean settle(Quorum quorum, Replies replies, Duration age, Duration settling) {
 		Map<VotingRight, NewMaster> newMasters = newMasters(replies, quorum);
-		boolean othersDead = replies.count((reply) -> reply instanceof NewMaster || isDead(reply)) == quorum.size();
+		boolean othersDead = newMasters.size() + replies.count(MasterAdmission::isDead) == quorum.size();
 		if (quorum.masters().stream().anyMatch((master) -> master.votingRight().hasHadData())) {
 			// another process may be admitting all masters at this moment
 			Duration delay = othersDead ? Duration.ZERO : SETTLING;
@@ -96,6 +96,8 @@ final class MasterAdmission {
 				.forEach((right, reply) -> right.quarantineAfter(right.hasHadData() ? Duration.ZERO : delay, reply));
 			return true;
 		}
+		// each step begins its time as a new master anew, so it would block the others
+		newMasters.keySet().removeIf((right) -> right.clock().isErratic());
 		if (newMasters.size() < quorum.majority()) {
 			return true;
 		}
@@ -109,6 +111,7 @@ final class MasterAdmission {
 			// lets them vote soon, since it counts from when they were first found empty
 			newMasters.forEach((right, reply) -> right.quarantineAfter(Duration.ZERO, reply));
 		}
+		// the start of an application does not wait for a master that hides its state
 		return anyHidden;
 	}
 

@@ -283,6 +283,27 @@ class ClockComparisonTests implements Clocks {
 	}
 
 	@Test
+	void countsTheTimeOfALongPauseAfterManyShortOnes() {
+		for (int i = 0; i < 20; i++) {
+			pauseVirtualMachine(1);
+			assertThat(compare(0, 1, 2)).isEmpty();
+		}
+		this.others = Condition.UNREACHABLE;
+		Moment asked = this.comparison.begin();
+		ask(0);
+		pauseVirtualMachine(600);
+		ask(2);
+		compare(asked, 0, 2);
+		assertThat(compare(0, 2)).isEmpty();
+		assertThat(asked.until(this.quorum.clocks().now())).isGreaterThan(Duration.ofSeconds(590));
+	}
+
+	private void pauseVirtualMachine(int seconds) {
+		suspend(Duration.ofSeconds(seconds));
+		this.secondsAhead -= seconds;
+	}
+
+	@Test
 	void quarantinesAMasterWhoseClockStepWasReverted() {
 		this.masters.get(0).millisAhead = 10_000;
 		ask(0);

@@ -64,10 +64,7 @@ class MasterAdmissionTests {
 	@Test
 	void admitsTheOthersIfTheClockOfOneKeepsJumping() {
 		this.masters.get(2).acquired.complete(SETTLED);
-		for (int i = 0; i < 20; i++) {
-			this.masters.get(2).millisAhead += 10_000;
-			RecordingMaster.inspect(this.quorum, 2);
-		}
+		letClockJump(2);
 		settle(SHORT, SETTLED, SETTLED, new NewMaster(2, SHORT));
 		assertThat(this.masters).map((master) -> master.calls.contains("admit")).containsExactly(true, true, false);
 	}
@@ -166,6 +163,25 @@ class MasterAdmissionTests {
 		settle(SHORT, new Granted(1), new NewMaster(2, SHORT), new Granted(1));
 		this.scheduled.forEach(Runnable::run);
 		assertCalls(null, "quarantine", null);
+	}
+
+	@Test
+	void objectsEvenToMastersWhoseClocksKeepJumping() {
+		for (int master = 0; master < 3; master++) {
+			reportData(master);
+			letClockJump(master);
+			this.masters.get(master).calls.clear();
+		}
+		settle(SHORT, SETTLED, SETTLED, SETTLED);
+		this.scheduled.forEach(Runnable::run);
+		assertCalls("quarantine", "quarantine", "quarantine");
+	}
+
+	private void letClockJump(int master) {
+		for (int i = 0; i < 20; i++) {
+			this.masters.get(master).millisAhead += 10_000;
+			RecordingMaster.inspect(this.quorum, master);
+		}
 	}
 
 	private void reportData(int master) {
