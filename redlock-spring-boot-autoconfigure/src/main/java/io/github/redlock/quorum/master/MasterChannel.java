@@ -77,8 +77,8 @@ final class MasterChannel {
 
 	private final Deque<Message> unanswered = new ArrayDeque<>();
 
-	/** When the messages were sent that have timed out, but may still be executed. */
-	private final Deque<Long> overdue = new ArrayDeque<>();
+	/** The messages that have timed out, but may still be executed. */
+	private final Deque<Overdue> overdue = new ArrayDeque<>();
 
 	private boolean unlimited;
 
@@ -140,7 +140,7 @@ final class MasterChannel {
 	 * make room in the window, so the window does not limit them.
 	 */
 	boolean isBacklogged() {
-		return !this.overdue.isEmpty() && this.clocks.nanoTime() - this.overdue.peek() > MAX_BACKLOG.toNanos();
+		return !this.overdue.isEmpty() && this.clocks.nanoTime() - this.overdue.peek().since > MAX_BACKLOG.toNanos();
 	}
 
 	/**
@@ -148,7 +148,7 @@ final class MasterChannel {
 	 * @param sent when its request was sent, by the monotonic clock
 	 */
 	void acknowledge(long sent) {
-		while (!this.overdue.isEmpty() && this.overdue.peek() - sent <= 0) {
+		while (!this.overdue.isEmpty() && this.overdue.peek().sent - sent <= 0) {
 			this.overdue.remove();
 		}
 	}
@@ -249,7 +249,7 @@ final class MasterChannel {
 		}
 		while (timeLeftAtLastCheck() <= 0) {
 			Message late = this.unanswered.remove();
-			this.overdue.add(late.sent);
+			this.overdue.add(new Overdue(late.sent, this.clocks.nanoTime()));
 			this.listener.missed();
 			late.timeOut();
 		}
@@ -274,6 +274,10 @@ final class MasterChannel {
 		 * Called when a message was not answered in time.
 		 */
 		void missed();
+
+	}
+
+	private record Overdue(long sent, long since) {
 
 	}
 

@@ -132,6 +132,19 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 	}
 
 	@Test
+	void backlogBeginsWithTheTimeout() {
+		send("a");
+		this.millis += 60_000;
+		pass(70);
+		assertThat(this.missed).isOne();
+		assertThat(this.channel.isBacklogged()).isFalse();
+		pass(10_100);
+		assertThat(this.channel.isBacklogged()).isTrue();
+		this.channel.acknowledge(nanoTime());
+		assertThat(this.channel.isBacklogged()).isFalse();
+	}
+
+	@Test
 	void doesNotSendAnOutdatedRequest() {
 		send("a");
 		send("b");
