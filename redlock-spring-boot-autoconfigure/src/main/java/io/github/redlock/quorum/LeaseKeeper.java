@@ -71,6 +71,9 @@ final class LeaseKeeper {
 	/** The number of renewals in a row that have failed. */
 	private int failures;
 
+	/** When the first of them failed, by the monotonic clock. */
+	private long failingSince;
+
 	/** Whether the lease is closed, and only {@code atLeast} keeps its lock. */
 	private boolean retained;
 
@@ -108,10 +111,13 @@ final class LeaseKeeper {
 		});
 	}
 
-	// a retained lock does not expire, so its retries can go on for as long as atLeast
+	// only a long atLeast outlasts an outage of the maximum lease, and is in no hurry
 	private Duration backOff() {
+		long now = this.quorum.clocks().nanoTime();
+		this.failingSince = (this.failures == 1) ? now : this.failingSince;
 		Duration longest = Durations.divide(interval(), MIN_RETRIES);
-		return this.retained ? longest : Durations.min(this.quorum.settings().maxBackOff(this.failures), longest);
+		boolean longOutage = now - this.failingSince > this.quorum.settings().maxLease().toNanos();
+		return longOutage ? longest : Durations.min(this.quorum.settings().maxBackOff(this.failures), longest);
 	}
 
 	// each request for a retained lock covers the rest of atLeast, so that few suffice

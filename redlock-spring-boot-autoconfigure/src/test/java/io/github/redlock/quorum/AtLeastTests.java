@@ -75,11 +75,26 @@ class AtLeastTests {
 	}
 
 	@Test
-	void retriesTheRenewalOfAClosedLeaseSlowly() {
+	void retriesTheRenewalOfAClosedLeaseSlowlyInALongOutage() {
 		this.client.lock("a").atLeast(Duration.ofDays(1)).acquire().close();
 		this.world.loseRenewals(true);
+		this.world.run(PausedWorld.LEASE.multipliedBy(2));
+		int before = this.world.renewals();
 		this.world.run(PausedWorld.LEASE.multipliedBy(10));
-		assertThat(this.world.renewals()).as("twelve in each maximum lease").isBetween(30, 120);
+		assertThat(this.world.renewals() - before).as("twelve in each maximum lease").isBetween(30, 121);
+	}
+
+	@Test
+	void retriesSoonWhileTheMastersMayNotKnowTheNewMinimum() {
+		Lease lease = this.client.lock("a").lease(SOON.multipliedBy(3)).renew(false).acquire();
+		this.world.loseRenewals(true);
+		assertThatExceptionOfType(QuorumUnavailableException.class)
+			.isThrownBy(() -> lease.holdBetween(AT_LEAST, AT_LEAST.multipliedBy(2)));
+		lease.close();
+		this.world.run(SOON);
+		this.world.loseRenewals(false);
+		this.world.run(AT_LEAST.dividedBy(2));
+		assertThat(this.world.holder("a")).isNotNull();
 	}
 
 	@Test
