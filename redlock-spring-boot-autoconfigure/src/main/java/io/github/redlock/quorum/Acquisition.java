@@ -30,7 +30,6 @@ import io.github.redlock.quorum.queue.CallerQueues;
 import io.github.redlock.quorum.queue.RetrySchedule;
 import io.github.redlock.quorum.round.Grant;
 import io.github.redlock.quorum.round.Quorum;
-import io.github.redlock.quorum.round.Replies;
 import io.github.redlock.quorum.round.Round;
 import io.github.redlock.quorum.round.Verdict;
 import io.github.redlock.quorum.time.Durations;
@@ -50,8 +49,8 @@ import org.jspecify.annotations.Nullable;
 final class Acquisition implements CallerQueues.Caller {
 
 	/**
-	 * While the lock may be free in a moment, this many rounds are tried, even after the
-	 * wait time. Otherwise, all contenders could fail.
+	 * After its wait time, a caller that may win soon continues until it has had this
+	 * many rounds in total. Otherwise, all contenders could fail.
 	 */
 	private static final int MIN_ROUNDS_WITHOUT_HOLDER = 5;
 
@@ -74,7 +73,7 @@ final class Acquisition implements CallerQueues.Caller {
 	private final CompletableFuture<HeldLease> result = new CompletableFuture<>();
 
 	/** Ends the wait behind other callers, or for the limiter. */
-	private Timer.Cancellable waiting = Timer.Cancellable.NONE;
+	private Timer.Cancellable waitTimeout = Timer.Cancellable.NONE;
 
 	/** Whether other callers of this process were ahead, so that a batch is likely. */
 	private boolean hasQueued;
@@ -162,39 +161,39 @@ final class Acquisition implements CallerQueues.Caller {
 		}
 		else {
 			this.hasQueued = true;
-			this.waiting = this.quorum.loop().scheduleForCaller(this::queueingTimedOut, timeLeft());
+			this.waitTimeout = this.quorum.loop().scheduleForCaller(this::queueingTimedOut, timeLeft());
 		}
 	}
 
 	private void queueingTimedOut() {
-		reasonToWait().ifPresentOrElse(this::giveUp, () -> fail(LockFailures.busy(this.keys, elapsed())));
+		lostRoundAhead().ifPresentOrElse(this::giveUp, () -> fail(LockFailures.busy(this.keys, elapsed())));
 	}
 
 	// only the first caller asks the masters, so it alone knows of a holder or an outage
-	private Optional<Round> reasonToWait() {
+	private Optional<Round> lostRoundAhead() {
 		return this.keys.stream()
 			.flatMap((key) -> this.context.callers().first(key).map((first) -> first.lastLost).stream())
 			.distinct()
-			.filter((lost) -> lost.wouldRefuse(this.keys))
+			.filter((lost) -> lost.lossAppliesTo(this.keys))
 			.findFirst();
 	}
 
 	private void becameFirst() {
-		this.waiting.cancel();
+		this.waitTimeout.cancel();
 		this.retries.begin(timeLeft());
 	}
 
 	// a poll goes to the back, or thousands of old waiters would starve all newer callers
 	private void awaitLimiter() {
 		long since = this.retries.isPolling() ? this.quorum.clocks().nanoTime() : this.start;
-		this.waiting = this.quorum.limiter()
+		this.waitTimeout = this.quorum.limiter()
 			.begin(since, this::beginRound, Durations.max(timeLeft(), this.quorum.callTimeout()),
 					this::limiterTimedOut);
 	}
 
 	private void limiterTimedOut() {
 		// a lock that may be free must not look busy
-		if (this.round != null && !mayWinSoon(this.round.verdict().join(), this.round.replies())) {
+		if (this.round != null && !mayWinSoon(this.round)) {
 			giveUp(this.round);
 		}
 		else {
@@ -247,8 +246,8 @@ final class Acquisition implements CallerQueues.Caller {
 		}
 		else {
 			// the verdict stays, but a late grant would be worth an extra round
-			boolean tooEarly = verdict.isContended() && decided.replies().mayBePartlyGranted();
-			(tooEarly ? decided.allReplies() : Futures.done())
+			boolean awaitLateGrant = verdict.isContended() && decided.replies().mayBePartlyGranted();
+			(awaitLateGrant ? decided.allReplies() : Futures.done())
 				.thenRun(() -> orFail(() -> extraRoundOrGiveUp(decided, verdict)));
 		}
 	}
@@ -257,7 +256,7 @@ final class Acquisition implements CallerQueues.Caller {
 		if (this.doneWaiting) {
 			return;
 		}
-		if (this.rounds < MIN_ROUNDS_WITHOUT_HOLDER && mayWinSoon(verdict, lost.replies())) {
+		if (this.rounds < MIN_ROUNDS_WITHOUT_HOLDER && mayWinSoon(lost)) {
 			this.retries.retry(verdict, lost.replies(), this.quorum.callTimeout());
 		}
 		else {
@@ -265,13 +264,14 @@ final class Acquisition implements CallerQueues.Caller {
 		}
 	}
 
-	private boolean mayWinSoon(Verdict verdict, Replies replies) {
-		if (replies.isReservedForBlockedProcess()) {
+	private boolean mayWinSoon(Round lost) {
+		Verdict verdict = lost.verdict().join();
+		if (lost.replies().isReservedForBlockedProcess()) {
 			// if that process does not wait either, it leaves before the second round
 			return this.rounds == 1;
 		}
 		return verdict == Verdict.RESERVED || verdict == Verdict.MASTERS_UNSETTLED || verdict == Verdict.CLOCKS_DIFFER
-				|| (verdict.isContended() && replies.isPartlyGranted());
+				|| (verdict.isContended() && lost.replies().isPartlyGranted());
 	}
 
 	private void giveUp(Round lost) {
@@ -310,7 +310,7 @@ final class Acquisition implements CallerQueues.Caller {
 			}
 		}
 		finally {
-			report(failure);
+			reportFailure(failure);
 			leave();
 		}
 	}
@@ -326,7 +326,7 @@ final class Acquisition implements CallerQueues.Caller {
 		}
 	}
 
-	void report(Throwable failure) {
+	void reportFailure(Throwable failure) {
 		this.observation.failed(failure, this.rounds);
 		this.result.completeExceptionally(failure);
 	}
@@ -334,7 +334,7 @@ final class Acquisition implements CallerQueues.Caller {
 	private void stopWaiting() {
 		this.doneWaiting = true;
 		this.retries.end();
-		this.waiting.cancel();
+		this.waitTimeout.cancel();
 		if (this.round != null) {
 			this.round.abandonIfUndecided();
 		}
@@ -383,7 +383,7 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	@Nullable LockWaiter waiter() {
-		Busy holder = reasonToWait().map(Round::holder).orElse(null);
+		Busy holder = lostRoundAhead().map(Round::holder).orElse(null);
 		return this.doneWaiting ? null : LockWaiter.of(this.options.name(), this.keys, elapsed(), holder);
 	}
 

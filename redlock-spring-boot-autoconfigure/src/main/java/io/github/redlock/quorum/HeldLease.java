@@ -98,7 +98,7 @@ final class HeldLease implements Lease {
 	void begin(QuorumObserver.Holding observation) {
 		this.observation = observation;
 		this.notifier.begun(this);
-		trust(this.grant);
+		setGrantAndScheduleCheck(this.grant);
 		this.keeper.begin();
 	}
 
@@ -193,7 +193,7 @@ final class HeldLease implements Lease {
 			LockOptions changed = this.options.withHold(heldByMonotonicClock().plus(atLeast), age().plus(atMost));
 			if (isValid()) {
 				this.options = changed;
-				trust(this.grant);
+				setGrantAndScheduleCheck(this.grant);
 			}
 		}
 		renew();
@@ -222,7 +222,7 @@ final class HeldLease implements Lease {
 			Grant extended = this.grant.withValidity(asked, validity);
 			Moment now = this.quorum.clocks().now();
 			if (isValid() && extended.remainingAt(now).compareTo(this.grant.remainingAt(now)) > 0) {
-				trust(extended);
+				setGrantAndScheduleCheck(extended);
 			}
 		}
 		loseIfExpired();
@@ -234,7 +234,7 @@ final class HeldLease implements Lease {
 		}
 	}
 
-	private synchronized void trust(Grant grant) {
+	private synchronized void setGrantAndScheduleCheck(Grant grant) {
 		this.grant = grant;
 		Timer.Cancellable former = this.nextCheck;
 		// after half of the lease, a renewal is late
@@ -248,7 +248,7 @@ final class HeldLease implements Lease {
 	private void checkExpiry() {
 		synchronized (this) {
 			if (isValid()) {
-				trust(this.grant);
+				setGrantAndScheduleCheck(this.grant);
 			}
 			else if (this.state != State.HELD) {
 				return;

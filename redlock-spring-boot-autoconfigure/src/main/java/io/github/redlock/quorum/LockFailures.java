@@ -48,10 +48,10 @@ final class LockFailures {
 				keys);
 	}
 
-	static QuorumUnavailableException notAsked(List<String> keys, Duration waited, int rounds) {
+	static QuorumUnavailableException notAsked(List<String> keys, Duration waited, int waiting) {
 		return new QuorumUnavailableException(
 				"The masters could not be asked for the lock on %s within %d ms: %d acquisitions of this process are waiting for them"
-					.formatted(keys, waited.toMillis(), rounds),
+					.formatted(keys, waited.toMillis(), waiting),
 				keys, Map.of());
 	}
 

@@ -261,7 +261,7 @@ public final class QuorumLocks implements AutoCloseable {
 		Acquisition acquisition = new Acquisition(this.context, keys, options);
 		if (this.closed) {
 			// not on the event loop, which may have ended
-			acquisition.report(LockFailures.shutDown(keys));
+			acquisition.reportFailure(LockFailures.shutDown(keys));
 		}
 		else {
 			this.loop.executeForCaller(() -> {

@@ -19,7 +19,7 @@
 --
 -- KEYS: the n locks of each operation, then member and replication if any operation depends on whether this master votes.
 -- ARGV[1]: eight words for each operation, each terminated by a zero byte: its name, n, the owner, and five arguments, of which unused
--- ones are empty. Redis reads one argument much faster than many. Releases need no further argument.
+-- ones are empty. Redis reads one argument much faster than many. A call with only releases ends here.
 -- ARGV[2]: the name of the calling instance.
 -- ARGV[3], separated by spaces:
 --   the INFO field that identifies a run: 'run_id', or 'master_replid' for the primary of a group
@@ -248,12 +248,12 @@ local function slow_path(time)
 
   -- Returns 1 if the owner holds a lock, or else 0. Returns nil if the key is of another type, which belongs to nobody.
   local function is_owner(lock, owner)
-    local held = redis.pcall('hexists', lock, owner)
-    if type(held) ~= 'table' then
-      return held
+    local reply = redis.pcall('hexists', lock, owner)
+    if type(reply) ~= 'table' then
+      return reply
     end
-    if not string.find(held.err, 'WRONGTYPE', 1, true) then
-      error(held.err, 0)
+    if not string.find(reply.err, 'WRONGTYPE', 1, true) then
+      error(reply.err, 0)
     end
   end
 
@@ -269,18 +269,18 @@ local function slow_path(time)
         lease = math.max(lease, (remaining_lease(KEYS[i])))
       elseif call('exists', KEYS[i]) == 1 then
         -- a key of another type counts as held
-        local held = owned == 0 and call('hscan', KEYS[i], '0', 'count', '1')[2] or {}
-        holder = string.gsub(held[1] or 'unknown', '[%s%c]', '_')
+        local entry = owned == 0 and call('hscan', KEYS[i], '0', 'count', '1')[2] or {}
+        holder = string.gsub(entry[1] or 'unknown', '[%s%c]', '_')
         local ttl = call('pttl', KEYS[i])
         -- if more than the granted lease is left, the clock was set back; only the owners of this library have a lease
-        local granted_lease = #holder == 32 and not string.find(holder, '%X') and tonumber(string.match(held[2], '^(%d+) '))
+        local granted_lease = #holder == 32 and not string.find(holder, '%X') and tonumber(string.match(entry[2], '^(%d+) '))
         if granted_lease and ttl > granted_lease then
           ttl = granted_lease
           redis.pcall('pexpire', KEYS[i], ttl)
         end
         if not latest or ttl < 0 or (remaining >= 0 and ttl > remaining) then
           remaining = ttl
-          latest = holder .. ' ' .. string.gsub(string.sub(held[2] or '', 1, 200), '%c', '?')
+          latest = holder .. ' ' .. string.gsub(string.sub(entry[2] or '', 1, 200), '%c', '?')
         end
       end
     end
@@ -320,15 +320,11 @@ local function slow_path(time)
     if not head or call('exists', lock) == 1 or (not released and is_reserved_for(lock, head)) then
       return
     end
-    if stay_queued then
-      if head ~= process then
-        announce(lock, head, 0)
-      end
-    else
+    if not stay_queued or head ~= process then
       announce(lock, head, 0)
-      if second then
-        announce(lock, second, 1)
-      end
+    end
+    if not stay_queued and second then
+      announce(lock, second, 1)
     end
   end
 

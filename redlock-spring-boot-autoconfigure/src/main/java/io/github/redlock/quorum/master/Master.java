@@ -333,7 +333,7 @@ public final class Master implements MasterChannel.Listener {
 			return;
 		}
 		this.pendingReleases.retry();
-		if (this.outage.isQuiet()) {
+		if (this.outage.mayEnd()) {
 			rehearse((reply) -> {
 				if (reply instanceof Granted || reply instanceof NewMaster) {
 					this.outage.succeeded();

@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 final class MasterChannel {
 
 	/** How many node timeouts a request behind the releases may wait to be sent. */
-	private static final int MAX_WAIT = 10;
+	private static final int MAX_WAIT_TIMEOUTS = 10;
 
 	/** Divides the node timeout into the intervals at which timeouts are checked. */
 	private static final int CHECKS_PER_TIMEOUT = 5;
@@ -111,7 +111,7 @@ final class MasterChannel {
 		long lease = lock.lease().toNanos();
 		boolean forHeldLock = (priority == Priority.URGENT || priority == Priority.RELEASE);
 		Request<T> request = new Request<>(lock, operation, callback,
-				forHeldLock ? lease : Math.min(lease, MAX_WAIT * this.nodeTimeout));
+				forHeldLock ? lease : Math.min(lease, MAX_WAIT_TIMEOUTS * this.nodeTimeout));
 		this.waiting.of(priority).add(request);
 		scheduleFlush();
 		return () -> {

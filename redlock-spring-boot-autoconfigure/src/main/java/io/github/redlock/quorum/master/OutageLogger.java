@@ -77,7 +77,7 @@ public final class OutageLogger {
 	}
 
 	public void succeeded() {
-		if (isQuiet()) {
+		if (mayEnd()) {
 			this.warned.clear();
 			long millis = Duration.ofNanos(this.clocks.nanoTime() - this.firstFailure).toMillis();
 			logger.log(this.level, this.recovered + ", " + millis + " ms after the first failure");
@@ -87,7 +87,7 @@ public final class OutageLogger {
 	/**
 	 * Return whether there is an outage that a success would end now.
 	 */
-	boolean isQuiet() {
+	boolean mayEnd() {
 		return !this.warned.isEmpty() && this.clocks.nanoTime() - this.lastFailure >= QUIET.toNanos();
 	}
 

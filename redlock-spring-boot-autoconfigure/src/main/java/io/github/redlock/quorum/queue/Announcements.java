@@ -69,7 +69,7 @@ public final class Announcements {
 	}
 
 	private void mayHaveMissed(Master master) {
-		this.callers.firsts().forEach((first) -> first.retries().ready(master));
+		this.callers.firsts().forEach((first) -> first.retries().markReady(master));
 	}
 
 	private void announced(Master master, String key, int ahead) {

@@ -63,7 +63,7 @@ public final class RetrySchedule {
 
 	private Timer.Cancellable foreignReleases = Timer.Cancellable.NONE;
 
-	private Timer.Cancellable pause = Timer.Cancellable.NONE;
+	private Timer.Cancellable pauseTimer = Timer.Cancellable.NONE;
 
 	/** When the pause ends, by the monotonic clock. */
 	private long pauseEnd;
@@ -140,7 +140,7 @@ public final class RetrySchedule {
 	void awaitTurn(Duration pause, List<Master> granted, boolean foreignHolder) {
 		this.announcements.subscribe();
 		if (foreignHolder && this.foreignReleases == Timer.Cancellable.NONE) {
-			this.foreignReleases = this.announcements.subscribeToReleases(this.keys, this::ready);
+			this.foreignReleases = this.announcements.subscribeToReleases(this.keys, this::markReady);
 		}
 		granted.forEach((master) -> this.ready.set(master.index()));
 		this.awaitingTurn = true;
@@ -154,7 +154,7 @@ public final class RetrySchedule {
 			pauseFor(this.longestPause);
 		}
 		if (ahead == 0) {
-			ready(master);
+			markReady(master);
 		}
 	}
 
@@ -162,7 +162,7 @@ public final class RetrySchedule {
 	 * Count a master on which this process may be next: it has announced that, a foreign
 	 * holder has released the lock there, or either may have been missed.
 	 */
-	void ready(Master master) {
+	void markReady(Master master) {
 		this.ready.set(master.index());
 		if (this.awaitingTurn && isNext()) {
 			pauseFor(Duration.ZERO);
@@ -174,14 +174,14 @@ public final class RetrySchedule {
 	}
 
 	private void pauseFor(Duration expected) {
-		this.pause.cancel();
+		this.pauseTimer.cancel();
 		this.polling = expected.compareTo(POLL_INTERVAL) >= 0;
 		if (expected.isNegative() || expected.isZero()) {
 			roundIsDue();
 			return;
 		}
 		Duration delay = Durations.min(expected, POLL_INTERVAL);
-		this.pause = this.quorum.loop().scheduleForCaller(this::roundIsDue, delay);
+		this.pauseTimer = this.quorum.loop().scheduleForCaller(this::roundIsDue, delay);
 		this.pauseEnd = this.quorum.clocks().nanoTime() + delay.toNanos();
 	}
 
@@ -202,7 +202,7 @@ public final class RetrySchedule {
 	 */
 	public void end() {
 		this.awaitingTurn = false;
-		this.pause.cancel();
+		this.pauseTimer.cancel();
 		if (this.foreignReleases != Timer.Cancellable.NONE) {
 			this.foreignReleases.cancel();
 			this.announcements.rememberForeignHolder(this.keys);

@@ -34,31 +34,31 @@
  * <li>Otherwise, the round begins after a <b>pause</b>: until the lease expires, and at
  * most a second. After an announcement, it is one node timeout for this process and for
  * each one ahead.
- * <li>A free lock is <b>reserved</b> for the first process, which may have crashed. The
- * reservation expires shortly after another process asks, and the first one loses its
- * place. Each further one has half the time.
- * <li>A first process that also waits for another key is <b>blocked</b>. Each of its
- * requests reserves its free keys until the next one is due, or it would starve.
+ * <li>If another process asks for the free lock, it is <b>reserved</b> for the first one,
+ * which may have crashed. That one loses its place if the reservation expires. Each
+ * further one has half the time.
  * <li>If callers had queued when the round began, the lock passes from one to its
  * successor, the next caller for the same keys. Their fencing tokens come from a <b>token
  * range</b> that the round has obtained. At the end of this <b>batch</b>
  * ({@link io.github.redlock.quorum.round.Grant}), the lock is released. Then the next
  * caller asks the masters, behind the processes that wait there.
+ * <li>In a <b>split vote</b>, each contender wins only a minority. They release it, stay
+ * in the queues, and the smallest ticket wins the next round. A random <b>back-off</b>
+ * limits the wait for slow masters in such a round, and the pause after it.
+ * </ol>
+ * Four further concepts apply to other kinds of callers:
+ * <ul>
+ * <li>A first process that also waits for another key is <b>blocked</b>. Each of its
+ * requests reserves its free keys until the next one is due, or it would starve.
  * <li>A caller that gives up <b>leaves</b> the queues, or passes its place on to the next
  * caller for the same key.
- * </ol>
- * Four further concepts apply if the masters name no holder, or the holder does not
- * queue:
- * <ul>
- * <li>In a <b>split vote</b>, each contender wins only a minority. They release it, stay
- * in the queues, and the smallest ticket wins the next round.
- * <li>A random <b>back-off</b> limits the wait for slow masters in such a round, and the
- * pause after it.
- * <li>Even after its wait time, a caller tries a few <b>extra rounds</b> until it knows a
- * holder. Otherwise, all contenders could fail although the lock is free.
+ * <li>A caller with little or no wait time gets <b>extra rounds</b>, up to five in total,
+ * until it knows a holder. Otherwise, all contenders could fail on a free lock.
  * <li>A <b>foreign holder</b>, such as Redisson, ignores the queue. A caller that waits
  * for one listens to all releases. Later callers pause first, to let it have a turn.
  * </ul>
+ * Round, owner, lease and fencing token are needed for any lock, contended or not. They
+ * are explained in {@link io.github.redlock.quorum}.
  */
 @NullMarked
 package io.github.redlock.quorum.queue;

@@ -124,9 +124,9 @@ final class Claim {
 		}
 		else if (needsRelease(stayQueued)) {
 			// after a repair, a lock does not show which of the requests has arrived
-			int toRefuse = (this.unanswered > 0 && this.lastRepair != null) ? LockNode.ALWAYS_TOMBSTONE
+			int mayStillArrive = (this.unanswered > 0 && this.lastRepair != null) ? LockNode.ALWAYS_TOMBSTONE
 					: this.unanswered;
-			this.master.release(this.round.request(), toRefuse, stayQueued, (held) -> {
+			this.master.release(this.round.request(), mayStillArrive, stayQueued, (held) -> {
 				released(held);
 				answer.accept((held != null) ? Boolean.TRUE : null);
 			});

@@ -72,10 +72,11 @@ public record Grant(Round round, Moment start, long token, Moment validSince, Du
 		boolean batchEnded = this.token == this.round.lastToken()
 				|| this.round.start().until(now).compareTo(MAX_BATCH_DURATION) >= 0;
 		Duration consumed = quorum.settings().validityOf(lease).minus(remainingAt(now));
-		boolean sameLease = lease.equals(this.round.request().lease()) && !consumed.isNegative();
-		boolean enoughLeft = consumed.compareTo(Durations.divide(lease, CONSUMED_DIVISOR)) <= 0
+		boolean sameLease = lease.equals(this.round.request().lease());
+		boolean remainingFits = !consumed.isNegative()
+				&& consumed.compareTo(Durations.divide(lease, CONSUMED_DIVISOR)) <= 0
 				&& lease.minus(consumed).compareTo(atLeast) >= 0;
-		return (!batchEnded && sameLease && enoughLeft)
+		return (!batchEnded && sameLease && remainingFits)
 				? new Grant(this.round, now, this.token + 1, this.validSince, this.validity) : null;
 	}
 

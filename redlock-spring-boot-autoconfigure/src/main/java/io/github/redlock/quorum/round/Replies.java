@@ -119,7 +119,7 @@ public final class Replies {
 	 * that is held.
 	 */
 	boolean isLost() {
-		return !isMajority(granted() + missing()) && (isMajority(votes()) || !isMajority(votes() + missing()));
+		return !isMajority(granted() + missing()) && (hasMajorityVoted() || !isMajority(votes() + missing()));
 	}
 
 	boolean hasMajorityVoted() {

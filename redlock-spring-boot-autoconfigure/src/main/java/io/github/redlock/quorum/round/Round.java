@@ -134,19 +134,19 @@ public final class Round {
 	private void chooseToken() {
 		long largest = this.replies.max((reply) -> (reply instanceof Granted) ? reply.token() : 0);
 		if (this.proposal != 0 && age().compareTo(Durations.divide(this.quorum.settings().maxLease(), 2)) < 0) {
-			writeBack(largest);
+			ensureMajorityStores(largest);
 			return;
 		}
 		long time = this.quorum.agreedTime();
 		if (time != 0) {
-			writeBack(Math.max(largest, time));
+			ensureMajorityStores(Math.max(largest, time));
 		}
 		else {
 			decide(Verdict.CLOCKS_DIFFER);
 		}
 	}
 
-	private void writeBack(long token) {
+	private void ensureMajorityStores(long token) {
 		this.lastToken = token;
 		int stored = this.replies.count((reply) -> reply instanceof Granted && reply.token() == token);
 		if (stored >= this.quorum.majority()) {
@@ -160,8 +160,8 @@ public final class Round {
 
 	private void confirmed(boolean agreed) {
 		boolean valid = this.quorum.settings().validityOf(this.request.lease()).compareTo(age()) > 0;
-		Verdict inTime = agreed ? Verdict.WON : Verdict.UNCONFIRMED;
-		decide(valid ? inTime : Verdict.TOO_LATE);
+		Verdict ifInTime = agreed ? Verdict.WON : Verdict.UNCONFIRMED;
+		decide(valid ? ifInTime : Verdict.TOO_LATE);
 	}
 
 	private void decide(Verdict decision) {
@@ -211,9 +211,9 @@ public final class Round {
 	}
 
 	/**
-	 * Return whether the reason why this round was lost applies to other keys, too.
+	 * Return whether the reason why this round was lost applies to a request for keys.
 	 */
-	public boolean wouldRefuse(List<String> keys) {
+	public boolean lossAppliesTo(List<String> keys) {
 		Verdict reason = this.verdict.join();
 		return reason.isWithoutQuorum() || (reason.isContended() && keys.containsAll(this.request.keys()));
 	}

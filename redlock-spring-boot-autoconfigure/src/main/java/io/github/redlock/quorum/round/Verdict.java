@@ -32,7 +32,7 @@ public enum Verdict {
 	 */
 	RESERVED,
 
-	/** Concurrent requests split the vote, and none of them gets a majority. */
+	/** Concurrent requests split the vote, and no holder is known. */
 	SPLIT,
 
 	/** A majority granted the lock, but too late for any validity to be left. */
