@@ -111,13 +111,14 @@ final class LeaseKeeper {
 		});
 	}
 
-	// only a long atLeast outlasts an outage of the maximum lease, and is in no hurry
+	// a retained lock that outlasts such an outage has a long atLeast, and is in no hurry
 	private Duration backOff() {
 		long now = this.quorum.clocks().nanoTime();
 		this.failingSince = (this.failures == 1) ? now : this.failingSince;
 		Duration longest = Durations.divide(interval(), MIN_RETRIES);
 		boolean longOutage = now - this.failingSince > this.quorum.settings().maxLease().toNanos();
-		return longOutage ? longest : Durations.min(this.quorum.settings().maxBackOff(this.failures), longest);
+		return (this.retained && longOutage) ? longest
+				: Durations.min(this.quorum.settings().maxBackOff(this.failures), longest);
 	}
 
 	// each request for a retained lock covers the rest of atLeast, so that few suffice

@@ -90,6 +90,18 @@ class ErraticMasterTests {
 		assertThat(leases).filteredOn(Lease::isLost).isEmpty();
 	}
 
+	@Test
+	void leaseThatOnlyLateConfirmationsKeepIsStillRenewedOften() {
+		this.world.crashFastMaster();
+		Lease lease = this.world.process().acquireAsync(List.of("a"), ONCE).join();
+		this.world.delayConfirmationOfRenewals(Duration.ofMillis(80));
+		this.world.run(PausedWorld.LEASE.multipliedBy(2));
+		int before = this.world.renewals();
+		this.world.run(PausedWorld.LEASE);
+		assertThat(lease.isValid()).isTrue();
+		assertThat(this.world.renewals() - before).as("to two masters, every 160 ms").isGreaterThan(50);
+	}
+
 	@ParameterizedTest
 	@ValueSource(ints = { 1, 80 })
 	void masterWhoseClockJumpsWithEveryReplyIsPutIntoQuarantine(int latencyMillis) {

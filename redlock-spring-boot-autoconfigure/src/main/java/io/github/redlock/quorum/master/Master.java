@@ -343,7 +343,7 @@ public final class Master implements MasterChannel.Listener {
 	}
 
 	private void pinged(long sent, @Nullable Throwable failure) {
-		if (ErrorReplyException.isAnswer(failure)) {
+		if (failure == null || ErrorReplyException.isAnswer(failure)) {
 			answered(sent);
 		}
 		else if (this.suspended) {
