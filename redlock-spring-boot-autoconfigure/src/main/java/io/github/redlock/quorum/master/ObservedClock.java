@@ -160,11 +160,11 @@ public final class ObservedClock {
 	}
 
 	/**
-	 * Return whether this clock was first read after the last comparison, and has made no
-	 * step. It then says nothing about a suspension, which may have ended before.
+	 * Return whether this clock has neither been accepted nor moved since its first
+	 * reply. A suspension may then have ended before that reply.
 	 */
 	public boolean isNew() {
-		return this.unchecked && !hasStepped();
+		return this.unchecked && !hasStepped() && isExplainedBy(MicrosRange.ZERO);
 	}
 
 	/**

@@ -76,7 +76,7 @@ final class ClockComparison {
 		List<ObservedClock> clocks = answered.stream().map((master) -> master.votingRight().clock()).toList();
 		// other replies may be from before the machine was suspended; the reply that
 		// showed the step has made MasterWatch ask all masters again
-		boolean tooEarly = this.own.suggestsSuspensionSince(asked.nanos())
+		boolean tooEarly = this.own.hasSteppedSince(asked.nanos())
 				|| clocks.stream().anyMatch((clock) -> clock.suggestsSuspensionSince(asked.nanos()));
 		if (tooEarly || answered.size() < this.quorum.majority()) {
 			return;

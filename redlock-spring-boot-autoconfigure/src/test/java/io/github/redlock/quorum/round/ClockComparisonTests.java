@@ -298,6 +298,20 @@ class ClockComparisonTests implements Clocks {
 		assertThat(asked.until(this.quorum.clocks().now())).isGreaterThan(Duration.ofSeconds(590));
 	}
 
+	@Test
+	void countsTheTimeOfASuspensionOnceAfterManyShortOnes() {
+		for (int i = 0; i < 20; i++) {
+			suspend(Duration.ofSeconds(1));
+			assertThat(compare(0, 1, 2)).isEmpty();
+		}
+		Moment asked = this.comparison.begin();
+		ask(0, 1, 2);
+		suspend(Duration.ofSeconds(600));
+		compare(asked, 0, 1, 2);
+		assertThat(compare(0, 1, 2)).isEmpty();
+		assertThat(asked.until(this.quorum.clocks().now())).isLessThan(Duration.ofSeconds(610));
+	}
+
 	private void pauseVirtualMachine(int seconds) {
 		suspend(Duration.ofSeconds(seconds));
 		this.secondsAhead -= seconds;
