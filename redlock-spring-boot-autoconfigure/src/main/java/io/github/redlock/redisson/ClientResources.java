@@ -57,9 +57,7 @@ final class ClientResources {
 
 	private final EventLoop engineLoop = new EventLoop(this::runTurn, this::schedule);
 
-	private final ExecutorService redisson = pool("redlock-redisson", 1);
-
-	private final ExecutorService connector;
+	private final ThreadPoolExecutor connector;
 
 	private final CallbackPool callbacks = new CallbackPool(new DaemonThreadFactory("redlock-callback"));
 
@@ -74,14 +72,10 @@ final class ClientResources {
 	 */
 	ClientResources(int masters) {
 		// if a minority is unreachable, one thread remains for the others
-		this.connector = pool("redlock-connect", masters / 2 + 1);
-	}
-
-	private static ExecutorService pool(String name, int threads) {
-		ThreadPoolExecutor pool = new ThreadPoolExecutor(threads, threads, IDLE_SECONDS, TimeUnit.SECONDS,
-				new LinkedBlockingQueue<>(), new DefaultThreadFactory(name, true));
-		pool.allowCoreThreadTimeOut(true);
-		return pool;
+		int threads = masters / 2 + 1;
+		this.connector = new ThreadPoolExecutor(threads, threads, IDLE_SECONDS, TimeUnit.SECONDS,
+				new LinkedBlockingQueue<>(), new DefaultThreadFactory("redlock-connect", true));
+		this.connector.allowCoreThreadTimeOut(true);
 	}
 
 	EventLoopGroup eventLoops() {
@@ -146,14 +140,6 @@ final class ClientResources {
 	}
 
 	/**
-	 * Return the executor for the tasks of Redisson's clients.
-	 * @return the executor
-	 */
-	ExecutorService redisson() {
-		return this.redisson;
-	}
-
-	/**
 	 * Connect or disconnect in the background. Has no effect once the resources are
 	 * closed.
 	 * @param task the task, which may block
@@ -189,11 +175,9 @@ final class ClientResources {
 		this.connector.shutdown();
 		// first, since an attempt to connect never ends without event loops
 		Futures.awaitEnd(this.connector);
-		this.redisson.shutdown();
 		this.eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
 		// last, so that no callback runs on the event loop instead
 		this.callbacks.close();
-		Futures.awaitEnd(this.redisson);
 	}
 
 	// run it early, since someone may be waiting for it

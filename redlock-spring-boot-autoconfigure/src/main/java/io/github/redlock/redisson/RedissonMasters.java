@@ -143,7 +143,8 @@ public final class RedissonMasters implements Masters {
 				new LazyResolvers(config.getAddressResolverGroupFactory(), settings.attemptTimeout()));
 		config.setTransportMode(TransportMode.NIO);
 		config.setEventLoopGroup(this.resources.eventLoops());
-		config.setExecutor(this.resources.redisson());
+		// it only delivers published messages, which the engine needs on this thread
+		config.setExecutor(this.resources.eventLoops());
 		MasterCredentials credentials = address.credentials().get();
 		config.setUsername(credentials.username());
 		config.setPassword(credentials.password());
