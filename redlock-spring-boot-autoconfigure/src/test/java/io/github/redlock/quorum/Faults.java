@@ -65,6 +65,20 @@ final class Faults {
 	}
 
 	/**
+	 * Let the clock of one master keep jumping until the end of the schedule. That of a
+	 * new master does so from the start.
+	 */
+	void makeClockErratic() {
+		SimulatedMaster master = any(this.masters);
+		if (voting().isEmpty() || (mayLoseVoter() && canSetClock(master))) {
+			master.makeClockErratic(this.world.chance(0.5) ? 1 : 0.3);
+		}
+		else if (!this.ended) {
+			this.world.after(this.world.between(0, this.pace), this::makeClockErratic);
+		}
+	}
+
+	/**
 	 * Let a single process pause, have its clock set, and perhaps crash.
 	 * @param client the process
 	 */

@@ -53,6 +53,9 @@ final class Promises {
 
 	private static final int MAX_OVERTAKINGS = 2;
 
+	/** As many as while the masters of a new installation wait for their admission. */
+	private static final int MAX_POLLS_PER_SECOND = 20;
+
 	/** Longer than the slowest messages, and than the probes of a suspended master. */
 	private static final long CLEAN_UP_TIME = 4_000 * MILLIS;
 
@@ -174,6 +177,18 @@ final class Promises {
 		int least = Collections.min(this.shares.values());
 		int most = Collections.max(this.shares.values());
 		require((most - least) * 10 < most, "the shares of the processes differ too much: " + this.shares + " (L4)");
+	}
+
+	/**
+	 * Require that the processes have excluded a master whose clock jumps with every
+	 * command, and that they do not poll any master incessantly.
+	 * @param master the master, long after the last fault
+	 * @param processes the number of processes
+	 */
+	void requireWatched(SimulatedMaster master, int processes) {
+		require(!master.isClockAlwaysSet() || !master.isMember(), "a master with an erratic clock still votes (S1)");
+		long polls = master.inspections() * 1000 * MILLIS / this.world.now() / processes;
+		require(polls <= MAX_POLLS_PER_SECOND, "each process has polled a master " + polls + " times a second (L5)");
 	}
 
 	private void checkExclusion(String key) {

@@ -126,6 +126,11 @@ final class SimulatedMaster {
 	/** Whether the clock was set, and no process has detected it yet. */
 	private boolean clockStepUndetected;
 
+	/** The probability that the clock is set before a command. */
+	private double stepChance;
+
+	private int inspections;
+
 	private boolean down;
 
 	private boolean hung;
@@ -201,7 +206,7 @@ final class SimulatedMaster {
 	}
 
 	boolean votes() {
-		return !isFaulty() && isMember() && !this.clockStepUndetected && !isClockWrong();
+		return !isFaulty() && isMember() && !this.clockStepUndetected && !isClockWrong() && this.stepChance == 0;
 	}
 
 	/**
@@ -297,6 +302,25 @@ final class SimulatedMaster {
 		}
 	}
 
+	/**
+	 * Set the clock again and again from now on, by up to a minute in either direction.
+	 * @param chance the probability that it is set before a command
+	 */
+	void makeClockErratic(double chance) {
+		this.stepChance = chance;
+	}
+
+	boolean isClockAlwaysSet() {
+		return this.stepChance == 1;
+	}
+
+	private void stepIfErratic() {
+		if (this.stepChance > 0 && this.world.chance(this.stepChance)) {
+			double micros = LARGEST_UNDETECTED_STEP * Math.pow(3000, this.world.random.nextDouble());
+			setClock((long) (this.world.chance(0.5) ? micros : -micros));
+		}
+	}
+
 	boolean isRefusing() {
 		return this.refusing;
 	}
@@ -322,6 +346,7 @@ final class SimulatedMaster {
 	 * @param command the command
 	 */
 	void execute(Object connection, Runnable command) {
+		stepIfErratic();
 		if (this.hung) {
 			this.whenResumed.computeIfAbsent(connection, (absent) -> new ArrayList<>()).add(command);
 		}
@@ -425,7 +450,12 @@ final class SimulatedMaster {
 		return reply;
 	}
 
+	int inspections() {
+		return this.inspections;
+	}
+
 	AcquireReply inspect(List<String> keys) {
+		this.inspections++;
 		return acquire(new LockRequest(keys, "", Duration.ZERO), 0);
 	}
 

@@ -149,6 +149,9 @@ final class Simulation {
 		if (this.setting.hasFaults()) {
 			this.faults.begin();
 		}
+		if (this.setting == Setting.ERRATIC_CLOCK) {
+			this.faults.makeClockErratic();
+		}
 		if (this.setting == Setting.MIXED) {
 			this.faults.disturbOnly(this.clients.get(0));
 			new ForeignContender(this.world, this, this.masters).work();
@@ -164,6 +167,9 @@ final class Simulation {
 		}
 		this.faults.end();
 		this.world.runUntil(end + BUSY_TIME, this.promises::check);
+		if (this.setting == Setting.ERRATIC_CLOCK) {
+			this.masters.forEach((master) -> this.promises.requireWatched(master, this.clients.size()));
+		}
 		if (this.setting.hasFaults() && this.setting != Setting.FAST_MASTERS && this.world.chance(0.5)) {
 			this.faults.failMinority();
 		}
@@ -218,6 +224,9 @@ final class Simulation {
 
 		/** A majority is down at times, but only a minority loses data. */
 		OUTAGES,
+
+		/** The clock of one master is set before many of its commands, or before all. */
+		ERRATIC_CLOCK,
 
 		/** Every other process lists one additional master. */
 		TWO_LISTS,

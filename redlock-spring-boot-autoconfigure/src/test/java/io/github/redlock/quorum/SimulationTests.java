@@ -121,6 +121,11 @@ class SimulationTests {
 	}
 
 	@Test
+	void toleratesAMasterWhoseClockKeepsJumping() {
+		run(Setting.ERRATIC_CLOCK);
+	}
+
+	@Test
 	void processesWhoseListsDifferByOneMasterExcludeEachOther() {
 		run(Setting.TWO_LISTS);
 	}

@@ -17,8 +17,13 @@
 package io.github.redlock.scenarios;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 import io.github.redlock.Lease;
@@ -178,6 +183,37 @@ class ServerClockTests {
 				});
 			}
 		}
+	}
+
+	@Test
+	void masterWhoseClockKeepsJumpingIsExcludedWithoutAFloodOfPolls() {
+		ScheduledExecutorService jumps = Executors.newSingleThreadScheduledExecutor();
+		try (RedisMasters masters = start(3);
+				Instance one = instance(masters, "redlock.max-lease=1s");
+				Instance other = instance(masters, "redlock.max-lease=1s")) {
+			List<Long> tokens = new ArrayList<>(List.of(token(one), token(other)));
+			jumps.scheduleAtFixedRate(() -> clocks.set(masters.get(0), randomOffset()), 0, 200, TimeUnit.MICROSECONDS);
+			await().atMost(Duration.ofSeconds(2)).until(() -> !allVote(masters));
+			MasterProbe healthy = MasterProbe.of(masters.get(1));
+			long polls = healthy.calls("time");
+			await().during(Duration.ofSeconds(3)).until(() -> !allVote(masters) && healthy.calls("time") - polls < 100);
+			for (int i = 0; i < 100; i++) {
+				tokens.add(token(one));
+				tokens.add(token(other));
+			}
+			assertThat(tokens).isSorted().doesNotHaveDuplicates();
+			jumps.shutdown();
+			await().until(jumps::isTerminated);
+			clocks.set(masters.get(0), Duration.ZERO);
+			await().atMost(Duration.ofSeconds(5)).until(() -> allVote(masters));
+		}
+		finally {
+			jumps.shutdown();
+		}
+	}
+
+	private static Duration randomOffset() {
+		return Duration.ofMillis(ThreadLocalRandom.current().nextInt(-60_000, 60_000));
 	}
 
 	@Test
