@@ -322,7 +322,7 @@ final class Acquisition implements CallerQueues.Caller {
 			leaveMasterQueues();
 		}
 		else {
-			successor.ticket = this.context.tickets().replace(this.ticket);
+			successor.ticket = this.ticket;
 		}
 	}
 

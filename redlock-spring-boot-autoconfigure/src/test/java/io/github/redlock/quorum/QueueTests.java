@@ -311,13 +311,15 @@ class QueueTests implements InvocationHandler, Clocks {
 	}
 
 	@Test
-	void inheritedTicketIsNotIssuedAgain() {
+	void processKeepsItsTicketUntilItsLastCallerGivesUp() {
 		QuorumLocks locks = locks(Runnable::run);
 		this.holder = "b";
-		Stream.generate(() -> acquire(locks)).limit(2).toList().forEach((waiting) -> waiting.cancel(false));
-		long inherited = this.lastTicket;
+		List<CompletableFuture<Lease>> callers = Stream.generate(() -> acquire(locks)).limit(3).toList();
+		long ticket = this.lastTicket;
+		callers.forEach((waiting) -> waiting.cancel(false));
+		assertThat(this.lastTicket).as("otherwise, later processes could overtake it").isEqualTo(ticket);
 		acquire(locks);
-		assertThat(this.lastTicket).as("a late leave would remove the new waiter").isGreaterThan(inherited);
+		assertThat(this.lastTicket).as("a late leave would remove the new waiter").isGreaterThan(ticket);
 	}
 
 	@Test

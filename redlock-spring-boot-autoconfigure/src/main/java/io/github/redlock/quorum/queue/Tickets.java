@@ -46,15 +46,6 @@ public final class Tickets {
 		return this.largest;
 	}
 
-	/**
-	 * Issue a ticket for the place of another one. It is slightly larger, so that a late
-	 * release with the other ticket does not remove it from the queues.
-	 */
-	public long replace(long ticket) {
-		observe(ticket + 1);
-		return ticket + 1;
-	}
-
 	public void observe(long ticket) {
 		this.largest = Math.max(this.largest, ticket);
 	}
