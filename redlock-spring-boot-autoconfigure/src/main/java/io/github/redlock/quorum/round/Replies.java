@@ -186,12 +186,14 @@ public final class Replies {
 	}
 
 	/**
-	 * Return who holds the lock on most masters, or {@code null} if nobody does.
+	 * Return who holds the lock on most masters, or {@code null} if nobody does. Of their
+	 * replies, it is the one with the smallest token: lost rounds may have raised others.
 	 */
 	@Nullable Busy likelyHolder() {
 		Busy holder = null;
 		for (AcquireReply reply : this.replies) {
-			if (reply instanceof Busy busy && (holder == null || heldBy(busy) > heldBy(holder))) {
+			if (reply instanceof Busy busy && (holder == null || heldBy(busy) > heldBy(holder)
+					|| (busy.owner().equals(holder.owner()) && busy.token() < holder.token()))) {
 				holder = busy;
 			}
 		}

@@ -59,6 +59,13 @@ class InspectionTests {
 		assertThat(inspect(answering(HELD), answering(FREE), answering(FREE))).isCompletedWithValue(null);
 	}
 
+	@Test
+	void ignoresATokenThatOneMasterHasStoredForALostRound() {
+		Busy later = new Busy(HELD.remaining(), 1000, HELD.owner(), QueueState.NONE, null, false);
+		assertThat(inspect(answering(later), answering(HELD), answering(HELD))).isCompletedWithValue(HELD);
+		assertThat(inspect(answering(later), answering(HELD), answering(FREE))).isCompletedWithValue(HELD);
+	}
+
 	private static RecordingMaster answering(AcquireReply reply) {
 		return RecordingMaster.answering(reply);
 	}
