@@ -43,6 +43,9 @@ public final class LockTable {
 
 	private static final long TOKEN_RETENTION_MICROS = TimeUnit.HOURS.toMicros(24);
 
+	/** How many of the waiting processes are notified of a release. */
+	private static final int MAX_NOTIFIED = 8;
+
 	private static final int SMALLEST_SWEEP = 1024;
 
 	private final LongSupplier clock;
@@ -302,8 +305,8 @@ public final class LockTable {
 	}
 
 	/**
-	 * Notify the first two processes in the queue of a free key, since the first one may
-	 * have crashed. Nobody is notified if the key was already free and reserved.
+	 * Notify the first processes in the queue of a free key, since some of them may have
+	 * crashed. Nobody is notified if the key was already free and reserved.
 	 * @param released whether the key was held until now
 	 * @param loser a process that has lost a split vote and is still waiting; then only
 	 * the first process is notified, unless it is this one
@@ -313,11 +316,11 @@ public final class LockTable {
 		if (processes.isEmpty() || (!released && queue(key).isReservedForFirst())) {
 			return;
 		}
-		if (!processes.get(0).equals(loser)) {
-			this.publisher.publish(key, processes.get(0), 0);
-		}
-		if (processes.size() > 1 && loser == null) {
-			this.publisher.publish(key, processes.get(1), 1);
+		int notified = Math.min(processes.size(), (loser != null) ? 1 : MAX_NOTIFIED);
+		for (int ahead = 0; ahead < notified; ahead++) {
+			if (!processes.get(ahead).equals(loser)) {
+				this.publisher.publish(key, processes.get(ahead), ahead);
+			}
 		}
 	}
 

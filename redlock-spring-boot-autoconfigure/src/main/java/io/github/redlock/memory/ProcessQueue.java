@@ -47,10 +47,13 @@ final class ProcessQueue {
 	 */
 	private static final long BLOCKED_MICROS = TimeUnit.SECONDS.toMicros(1) + RESERVATION_MICROS;
 
-	/** Waiting processes repeat their requests more often than this. */
+	/** A process that has not asked for this long has crashed. */
 	private static final long RETENTION_MICROS = TimeUnit.SECONDS.toMicros(10);
 
 	private final Map<String, Long> tickets = new HashMap<>();
+
+	/** When each process last asked, in microseconds. */
+	private final Map<String, Long> asked = new HashMap<>();
 
 	private final Comparator<String> byTicket = Comparator.<String>comparingLong(this::ticket)
 		.thenComparing(Comparator.naturalOrder());
@@ -73,13 +76,15 @@ final class ProcessQueue {
 
 	/**
 	 * Add a process, or give it the ticket if that is larger. A reservation for it begins
-	 * anew, since its request shows that it is alive.
+	 * anew, since its request shows that it is alive. Processes that no longer ask are
+	 * removed.
 	 * @param now the time in microseconds
 	 */
 	void enter(String process, long ticket, long now) {
-		if (isEmptyAt(now)) {
-			this.tickets.clear();
-			this.processes.clear();
+		for (String each : processes()) {
+			if (now - this.asked.getOrDefault(each, now) >= RETENTION_MICROS) {
+				remove(each);
+			}
 		}
 		if (ticket > ticket(process)) {
 			remove(process);
@@ -90,6 +95,7 @@ final class ProcessQueue {
 		if (process.equals(this.reservedFor)) {
 			this.reservedFor = null;
 		}
+		this.asked.put(process, now);
 		this.end = now + RETENTION_MICROS;
 	}
 
@@ -164,6 +170,7 @@ final class ProcessQueue {
 
 	void remove(String process) {
 		this.tickets.remove(process);
+		this.asked.remove(process);
 		this.processes.remove(process);
 	}
 

@@ -5,6 +5,7 @@
 --   {lock}                      hash: owner -> lease in ms and name of the instance; expires with the lease, as Redisson's locks do
 --   redlock:token:{lock}        the largest fencing token
 --   redlock:queue:{lock}        sorted set: the processes that wait for the lock, by their tickets; the smallest one is first
+--   redlock:asked:{lock}        sorted set: the same processes, by the second of their last request
 --   redlock:turn:{lock}         the process for which the free lock is reserved, until when, for how many ms in total, and why
 --   redlock:void:{lock}:{owner} a tombstone: this owner has released the lock, so later requests for it are refused
 -- and for itself. A run is the identity of the server since its start or, for the primary of a group, since its promotion:
@@ -165,6 +166,11 @@ local function slow_path(time)
     call('publish', '{redlock}:process:' .. process, ahead .. ' ' .. lock)
   end
 
+  local function leave_queue(lock, process)
+    call('zrem', 'redlock:queue:' .. lock, process)
+    call('zrem', 'redlock:asked:' .. lock, process)
+  end
+
   -- Reserves a free lock for a process. The kind is 'next' if it is expected to acquire the lock, or 'blocked' if it waits for another one.
   local function reserve(lock, process, ms, kind)
     local turn = string.format('%s %.0f %s %s', process, time[1] * 1000000 + time[2] + ms * 1000, ms, kind)
@@ -183,7 +189,7 @@ local function slow_path(time)
       if left > 0 and left <= length * 1000 then
         return kind == 'blocked' and math.huge or left
       end
-      call('zrem', queue, head)
+      leave_queue(lock, head)
       head = call('zrange', queue, '0', '0')[1]
       -- others may have crashed with it
       reservation = math.ceil(math.min(length, reservation) / 2)
@@ -201,13 +207,20 @@ local function slow_path(time)
   end
 
   -- Enters a process into the queue of a lock, or raises its ticket. This shows that it is alive, so its reservation begins anew.
+  -- Waiting processes ask once a second. One that has not asked for ten seconds has crashed, and is removed.
   local function enter_queue(lock, process, ticket)
-    local queue = 'redlock:queue:' .. lock
+    local queue, asked, second = 'redlock:queue:' .. lock, 'redlock:asked:' .. lock, (time or call('time'))[1]
     if tonumber(call('zscore', queue, process) or 0) < tonumber(ticket) then
       call('zadd', queue, ticket, process)
     end
-    -- waiting processes repeat their requests more often than this
+    call('zadd', asked, second, process)
     call('pexpire', queue, '10000')
+    call('pexpire', asked, '10000')
+    local oldest = call('zrange', asked, '0', '0', 'withscores')
+    while second - oldest[2] > 10 do
+      leave_queue(lock, oldest[1])
+      oldest = call('zrange', asked, '0', '0', 'withscores')
+    end
     if is_reserved_for(lock, process) then
       call('del', 'redlock:turn:' .. lock)
     end
@@ -257,7 +270,7 @@ local function slow_path(time)
     end
   end
 
-  -- Decides whether locks of which at least one is held, or has a queue, can be granted.
+  -- Decides whether locks of which at least one is held, or has a queue, can be granted. If so, the process leaves their queues.
   -- Returns the reply if they cannot, or else nil, the lease, and the largest ticket in the queues.
   local function contend(first, last, owner, lease, largest_token, ticket)
     local inspection = lease == '0'
@@ -300,11 +313,16 @@ local function slow_path(time)
       remaining = reserved < math.huge and math.ceil(reserved / 1000) or -1
       return string.format('reserved %.0f %.0f %.0f %.0f', remaining, largest_token, others, largest_ticket)
     end
+    if not inspection then
+      for i = first, last do
+        leave_queue(KEYS[i], string.sub(owner, 1, 8))
+      end
+    end
     return nil, lease, largest_ticket
   end
 
   -- After a round that was lost to other callers, the process is still waiting, so it enters the queue of a lock that it has released.
-  -- Otherwise, it leaves the queue, unless it has a newer ticket by now. If the lock is free, the first two processes in the queue are
+  -- Otherwise, it leaves the queue, unless it has a newer ticket by now. If the lock is free, the first eight processes in the queue are
   -- notified of their position, or only the first one if this process is still waiting.
   local function update_queue(lock, process, ticket, stay_queued, released)
     local queue = 'redlock:queue:' .. lock
@@ -313,18 +331,17 @@ local function slow_path(time)
         enter_queue(lock, process, ticket)
       end
     elseif tonumber(call('zscore', queue, process) or math.huge) <= tonumber(ticket) then
-      call('zrem', queue, process)
+      leave_queue(lock, process)
     end
-    local head, second = unpack(call('zrange', queue, '0', '1'))
+    local waiting = call('zrange', queue, '0', stay_queued and '0' or '7')
+    local head = waiting[1]
     -- a process with a reservation knows that the lock was free before
-    if not head or call('exists', lock) == 1 or (not released and is_reserved_for(lock, head)) then
+    if not head or call('exists', lock) == 1 or (not released and is_reserved_for(lock, head)) or (stay_queued and head == process) then
       return
     end
-    if not stay_queued or head ~= process then
-      announce(lock, head, 0)
-    end
-    if not stay_queued and second then
-      announce(lock, second, 1)
+    -- backwards, since Redis writes to the last of these connections first
+    for position = #waiting, 1, -1 do
+      announce(lock, waiting[position], position - 1)
     end
   end
 
@@ -424,9 +441,6 @@ local function acquire(slow_path, time, first, last, owner, lease, proposal, ret
     token = string.format('%.0f', largest_token + tokens)
   end
   for i = first, last do
-    if occupied > 0 then
-      call('zrem', 'redlock:queue:' .. KEYS[i], string.sub(owner, 1, 8))
-    end
     call('hset', KEYS[i], owner, lease .. ' ' .. ARGV[2])
     call('pexpire', KEYS[i], lease)
     call('set', 'redlock:token:' .. KEYS[i], token, 'px', retention)

@@ -160,15 +160,14 @@ class LockTableTests {
 	}
 
 	@Test
-	void notifiesTheFirstInTheQueueOfARelease() {
+	void notifiesTheFirstEightInTheQueueOfARelease() {
 		LockRequest holder = ask("holder", 1);
-		ask("fourth--", 40);
-		ask("third---", 30);
-		ask("second--", 20);
-		ask("first---", 10);
+		for (int position = 9; position >= 0; position--) {
+			ask("waiter-" + position, 10 + position);
+		}
 		assertThat(this.notified).isEmpty();
 		this.table.release(holder, 0, false);
-		assertThat(this.notified).containsExactly("first--- 0", "second-- 1");
+		assertThat(this.notified).hasSize(8).startsWith("waiter-0 0", "waiter-1 1").endsWith("waiter-7 7");
 	}
 
 	@Test

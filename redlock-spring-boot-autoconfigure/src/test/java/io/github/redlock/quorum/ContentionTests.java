@@ -108,14 +108,52 @@ class ContentionTests {
 		assertThat(behind).isNotDone();
 	}
 
+	@Test
+	void waiterBehindSeveralCrashedProcessesHasTheLockSoon() {
+		Lease holder = holdA();
+		IntStream.range(0, 3).forEach((i) -> this.world.queueCrashedProcess("a"));
+		CompletableFuture<Lease> alive = laterProcess().acquireAsync(List.of("a"), PATIENT);
+		this.world.run(Duration.ofMillis(10));
+		holder.close();
+		this.world.run(Duration.ofMillis(300));
+		assertThat(alive).isCompleted();
+	}
+
+	@Test
+	void crashedProcessNoLongerCountsAsWaiting() {
+		holdA();
+		this.world.queueCrashedProcess("a");
+		QuorumLocks alive = laterProcess();
+		alive.acquireAsync(List.of("a"), PATIENT);
+		laterProcess().acquireAsync(List.of("a"), PATIENT);
+		this.world.run(Duration.ofSeconds(2));
+		assertThat(alive.waiting()).map(LockWaiter::othersWaiting).containsExactly(2);
+		this.world.run(Duration.ofSeconds(10));
+		assertThat(alive.waiting()).map(LockWaiter::othersWaiting).containsExactly(1);
+	}
+
+	@Test
+	void waitersFollowEachOtherPromptlyIfTheirLeasesExpire() {
+		Lease holder = holdA();
+		LockOptions expiring = PATIENT.withLease(Duration.ofMillis(100)).withRenew(false);
+		List<CompletableFuture<Lease>> waiters = IntStream.range(0, 4)
+			.mapToObj((i) -> laterProcess().acquireAsync(List.of("a"), expiring))
+			.toList();
+		this.world.run(Duration.ofMillis(10));
+		holder.close();
+		// a master keeps each lock for 50 ms longer than its lease
+		this.world.run(Duration.ofMillis(3 * 150 + 10));
+		assertThat(waiters).allMatch(CompletableFuture::isDone);
+	}
+
 	// so that its ticket is larger
 	private QuorumLocks laterProcess() {
 		this.world.run(Duration.ofMillis(1));
 		return this.world.process();
 	}
 
-	private void holdA() {
-		laterProcess().acquireAsync(List.of("a"), PATIENT).join();
+	private Lease holdA() {
+		return laterProcess().acquireAsync(List.of("a"), PATIENT).join();
 	}
 
 	private void acquire(QuorumLocks locks) {

@@ -170,6 +170,16 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	}
 
 	/**
+	 * Let another process enter the queue of a held key, and never ask again.
+	 * @param key the key
+	 */
+	void queueCrashedProcess(String key) {
+		run(Duration.ofMillis(1));
+		String owner = "%08x".formatted(this.random.nextInt());
+		this.table.acquire(new LockRequest(List.of(key), owner, LEASE).withTicket(wallMicros()), 0);
+	}
+
+	/**
 	 * Pause once, at a future reading of the clock.
 	 * @param read the number of the reading from now on, starting with 1
 	 * @param length the duration of the pause

@@ -27,11 +27,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import io.github.redlock.Lease;
 import io.github.redlock.LockBusyException;
 import io.github.redlock.autoconfigure.MasterProbe;
 import io.github.redlock.test.RedisMasters;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -143,6 +146,30 @@ class WaitingTests extends TwoInstances {
 		first.close();
 		both.get(10, TimeUnit.SECONDS).close();
 		later.get(10, TimeUnit.SECONDS).close();
+	}
+
+	@Test
+	@Tag("long")
+	void crashedInstanceNoLongerCountsAsWaiting() throws Exception {
+		Lease lease = this.one.lock(this.key).acquire();
+		CompletableFuture<Lease> alive = waitFor(this.key);
+		List<Wire> wires = IntStream.range(0, this.masters.size())
+			.mapToObj((i) -> new Wire(this.masters.get(i)))
+			.toList();
+		try (Instance crashing = Instance.start(wires.stream().map(Wire::address).collect(Collectors.joining(",")))) {
+			crashing.lock(this.key).waitFor(MINUTE).acquireAsync();
+			soon().until(() -> waiting() == 2);
+			wires.forEach(Wire::close);
+			soon().atMost(Duration.ofSeconds(15)).until(() -> waiting() == 1);
+		}
+		lease.close();
+		alive.get(10, TimeUnit.SECONDS).close();
+		soon().until(() -> probes().stream()
+			.allMatch((master) -> master.command("EXISTS", "redlock:asked:" + stored(this.key)).equals(":0")));
+	}
+
+	private int waiting() {
+		return this.one.client().inspect(this.key).orElseThrow().waiting();
 	}
 
 	@Test
