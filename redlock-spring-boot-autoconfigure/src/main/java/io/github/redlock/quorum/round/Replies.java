@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -186,18 +187,30 @@ public final class Replies {
 	}
 
 	/**
-	 * Return who holds the lock on most masters, or {@code null} if nobody does. Of their
-	 * replies, it is the one with the smallest token: lost rounds may have raised others.
+	 * Return who holds the lock on most masters, or {@code null} if nobody does.
 	 */
-	@Nullable Busy likelyHolder() {
+	private @Nullable Busy likelyHolder() {
 		Busy holder = null;
 		for (AcquireReply reply : this.replies) {
-			if (reply instanceof Busy busy && (holder == null || heldBy(busy) > heldBy(holder)
-					|| (busy.owner().equals(holder.owner()) && busy.token() < holder.token()))) {
+			if (reply instanceof Busy busy && (holder == null || heldBy(busy) > heldBy(holder))) {
 				holder = busy;
 			}
 		}
 		return holder;
+	}
+
+	/**
+	 * Return the reply with the median token, of those that name the likely holder. One
+	 * master may have missed its token, or stored a later one for a lost round.
+	 */
+	@Nullable Busy typicalOfLikelyHolder() {
+		Busy holder = likelyHolder();
+		List<Busy> same = Arrays.stream(this.replies)
+			.filter((reply) -> holder != null && reply instanceof Busy busy && busy.owner().equals(holder.owner()))
+			.map(Busy.class::cast)
+			.sorted(Comparator.comparingLong(Busy::token))
+			.toList();
+		return same.isEmpty() ? null : same.get((same.size() - 1) / 2);
 	}
 
 	private int heldBy(Busy holder) {

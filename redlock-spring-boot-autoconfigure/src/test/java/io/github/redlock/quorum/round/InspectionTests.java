@@ -60,10 +60,14 @@ class InspectionTests {
 	}
 
 	@Test
-	void ignoresATokenThatOneMasterHasStoredForALostRound() {
-		Busy later = new Busy(HELD.remaining(), 1000, HELD.owner(), QueueState.NONE, null, false);
-		assertThat(inspect(answering(later), answering(HELD), answering(HELD))).isCompletedWithValue(HELD);
-		assertThat(inspect(answering(later), answering(HELD), answering(FREE))).isCompletedWithValue(HELD);
+	void ignoresATokenThatOnlyOneMasterHasStored() {
+		assertThat(inspect(heldWith(1000), answering(HELD), answering(HELD))).isCompletedWithValue(HELD);
+		assertThat(inspect(heldWith(0), answering(HELD), answering(HELD))).isCompletedWithValue(HELD);
+		assertThat(inspect(heldWith(1000), answering(HELD), answering(FREE))).isCompletedWithValue(HELD);
+	}
+
+	private static RecordingMaster heldWith(long token) {
+		return answering(new Busy(HELD.remaining(), token, HELD.owner(), QueueState.NONE, null, false));
 	}
 
 	private static RecordingMaster answering(AcquireReply reply) {
