@@ -82,7 +82,8 @@ final class ProcessQueue {
 	 */
 	void enter(String process, long ticket, long now) {
 		for (String each : processes()) {
-			if (now - this.asked.getOrDefault(each, now) >= RETENTION_MICROS) {
+			boolean crashed = !each.equals(process) && now - this.asked.getOrDefault(each, now) >= RETENTION_MICROS;
+			if (crashed || now >= this.end) {
 				remove(each);
 			}
 		}

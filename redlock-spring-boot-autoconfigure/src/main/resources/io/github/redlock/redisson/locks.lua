@@ -213,8 +213,9 @@ local function slow_path(time)
     if tonumber(call('zscore', queue, process) or 0) < tonumber(ticket) then
       call('zadd', queue, ticket, process)
     end
-    call('zadd', asked, second, process)
+    -- a master whose memory is full rejects only the first write of a script, and never this one
     call('pexpire', queue, '10000')
+    call('zadd', asked, second, process)
     call('pexpire', asked, '10000')
     local oldest = call('zrange', asked, '0', '0', 'withscores')
     while second - oldest[2] > 10 do

@@ -20,10 +20,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 
+import io.github.redlock.autoconfigure.MasterProbe;
 import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
@@ -36,7 +40,10 @@ import io.github.redlock.redisson.RedissonMasters;
 import io.github.redlock.redisson.RedissonSettings;
 import io.github.redlock.test.RedisMaster;
 import io.github.redlock.test.RedisMasters;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -230,6 +237,59 @@ class LockTableTests {
 				compared += new Sequence(seed, master).compare();
 			}
 			assertThat(compared).as("compared steps").isGreaterThan(5 * SEQUENCES);
+		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void scriptsNotifyTheSameProcesses(boolean broken) {
+		try (RedisMasters redis = RedisMasters.start(1); RedissonMasters scripts = scripts(redis.get(0))) {
+			LockNode master = scripts.nodes().get(0);
+			Queue<String> announced = new ConcurrentLinkedQueue<>();
+			LockRequest holder = ask("holder", 1);
+			await(master.acquire(holder, 1));
+			for (int i = 0; i < 10; i++) {
+				String process = "waiter-" + i;
+				CompletableFuture<Void> subscribed = new CompletableFuture<>();
+				master.subscribe(process, () -> subscribed.complete(null),
+						(key, ahead) -> announced.add(process + " " + ahead));
+				await(subscribed);
+				await(master.acquire(ask(process, 10 + i), 1));
+			}
+			this.table.release(holder, 0, false);
+			await(broken ? master.breakLock("key") : master.release(holder, 0, false));
+			Awaitility.await()
+				.untilAsserted(() -> assertThat(announced).containsExactlyInAnyOrderElementsOf(this.notified));
+		}
+	}
+
+	@Test
+	void scriptRemovesAProcessThatHasStoppedAskingAndLeavesNoQueueBehind() {
+		try (RedisMasters redis = RedisMasters.start(1); RedissonMasters scripts = scripts(redis.get(0))) {
+			LockNode master = scripts.nodes().get(0);
+			MasterProbe probe = MasterProbe.of(redis.get(0));
+			LockRequest holder = request("holder", 1);
+			LockRequest alive = request("alive---", 20);
+			await(master.acquire(holder, 1));
+			await(master.acquire(request("crashed-", 10), 1));
+			assertThat(await(master.acquire(alive, 1)).reply().queue().others()).isOne();
+			probe.command("ZINCRBY", "redlock:asked:lock:key", "-11", "crashed-");
+			assertThat(await(master.acquire(alive, 1)).reply().queue().others()).isZero();
+			await(master.release(holder, 0, false));
+			assertThat(await(master.acquire(alive, 1)).reply()).isInstanceOf(Granted.class);
+			assertThat(probe.command("EXISTS", "redlock:queue:lock:key", "redlock:asked:lock:key")).isEqualTo(":0");
+		}
+	}
+
+	@Test
+	void scriptKeepsAProcessWaitingIfTheMemoryIsFull() {
+		try (RedisMasters redis = RedisMasters.start(1); RedissonMasters scripts = scripts(redis.get(0))) {
+			LockNode master = scripts.nodes().get(0);
+			LockRequest waiter = request("waiter--", 10);
+			await(master.acquire(request("holder", 1), 1));
+			await(master.acquire(waiter, 1));
+			MasterProbe.of(redis.get(0)).command("CONFIG", "SET", "maxmemory", "1");
+			assertThat(await(master.acquire(waiter, 1)).reply()).isInstanceOf(Busy.class);
 		}
 	}
 

@@ -143,7 +143,7 @@ class ContentionTests {
 		holder.close();
 		// a master keeps each lock for 50 ms longer than its lease
 		this.world.run(Duration.ofMillis(3 * 150 + 10));
-		assertThat(waiters).allMatch(CompletableFuture::isDone);
+		assertThat(waiters).allSatisfy((waiter) -> assertThat(waiter).isCompleted());
 	}
 
 	// so that its ticket is larger

@@ -160,12 +160,12 @@ class WaitingTests extends TwoInstances {
 			crashing.lock(this.key).waitFor(MINUTE).acquireAsync();
 			soon().until(() -> waiting() == 2);
 			wires.forEach(Wire::close);
-			soon().atMost(Duration.ofSeconds(15)).until(() -> waiting() == 1);
+			soon().atMost(Duration.ofSeconds(15))
+				.until(() -> probes().stream().allMatch((master) -> master.waiting(stored(this.key)) == 1));
+			assertThat(waiting()).isOne();
 		}
 		lease.close();
 		alive.get(10, TimeUnit.SECONDS).close();
-		soon().until(() -> probes().stream()
-			.allMatch((master) -> master.command("EXISTS", "redlock:asked:" + stored(this.key)).equals(":0")));
 	}
 
 	private int waiting() {
