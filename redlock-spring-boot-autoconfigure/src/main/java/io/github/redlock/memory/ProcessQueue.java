@@ -75,9 +75,9 @@ final class ProcessQueue {
 	}
 
 	/**
-	 * Add a process, or give it the ticket if that is larger. A reservation for it begins
-	 * anew, since its request shows that it is alive. Processes that no longer ask are
-	 * removed.
+	 * Add a process, or give it the ticket if that is larger. Its request shows that it
+	 * is alive, so it cannot miss an earlier reservation. Processes that no longer ask
+	 * are removed.
 	 * @param now the time in microseconds
 	 */
 	void enter(String process, long ticket, long now) {

@@ -62,6 +62,8 @@
  * </ul>
  * <h2>Terms</h2>
  * <dl>
+ * <dt>node timeout
+ * <dd>How long to wait for the answer of a master, 50 ms by default.
  * <dt>lease
  * <dd>The right to a lock for a limited time, and that time. Without a renewal, a master
  * keeps the lock for the lease and one node timeout.
@@ -96,16 +98,19 @@
  * <ul>
  * <li>The back-off between rounds: {@code RetrySchedule.randomBackOff}. Its upper bound,
  * {@code QuorumSettings.maxBackOff}, also applies to failed renewals and to slow masters
- * that could decide a split vote. While the lock is held, the masters decide when the
- * next round begins (each pause is limited to a second).
+ * that could decide a split vote. While the lock is held, the next round depends on the
+ * replies and announcements of the masters (each pause is limited to a second).
  * <li>How often a suspended master is pinged, and a release retried:
  * {@code MasterWatch.MAINTENANCE_INTERVAL}.
  * <li>How a lock is restored on a master that lacks it: {@code LeaseKeeper.repair}.
- * <li>How many callers of one process may pass on a contended lock, and for how long: the
- * constants in {@code Grant}.
+ * <li>How many callers of one process may pass on a lock, and for how long: the constants
+ * in {@code Grant}.
  * <li>How long a free lock is reserved for the first process in the queue:
  * {@code redisson.RedissonSettings.reservation}, and {@code memory.ProcessQueue} for
  * masters in memory.
+ * <li>When a silent process is removed from a queue, and how many are notified of a
+ * release: the scripts {@code locks.lua} and {@code break.lua}, and their counterparts
+ * {@code memory.ProcessQueue} and {@code memory.LockTable}.
  * <li>Another kind of lock, such as a read-write lock, needs a mode in
  * {@code LockOptions} and {@link io.github.redlock.quorum.master.LockRequest}, and rules
  * in the script {@code redisson/locks.lua} (a resource) and in {@code memory.LockTable};

@@ -1,4 +1,4 @@
--- Removes a lock, regardless of its owner.
+-- Removes a lock, regardless of its owner. Notifies the same processes as a release in locks.lua.
 -- KEYS: the lock. ARGV: its channel. Returns 1 if the lock existed.
 local existed = redis.call('del', KEYS[1])
 if existed == 1 then

@@ -71,7 +71,7 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 	}
 
 	/**
-	 * Return the caller to which the first one can pass its lock or its ticket.
+	 * Return the caller to which the first one may pass its lock or its ticket.
 	 * @return the next caller if it requests the same keys, or else {@code null}
 	 */
 	public @Nullable C successor(C caller) {

@@ -37,8 +37,8 @@ import io.github.redlock.quorum.time.Timer;
 public final class RetrySchedule {
 
 	/**
-	 * The longest pause, since announcements can be lost. The masters reserve the free
-	 * keys of a blocked process for this long.
+	 * The longest pause, since announcements can be lost. The masters rely on it: they
+	 * reserve keys for a blocked process only a little longer.
 	 */
 	private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 

@@ -141,7 +141,7 @@ final class Claim {
 		if (reply == null || this.lastRepair != null) {
 			return true;
 		}
-		// a suspended master removes this process from the queue itself
+		// no request piles up for a suspended master: the place in its queue expires
 		return reply.isRefusal() ? !stayQueued && !this.master.isSuspended() : !(reply instanceof NotAsked);
 	}
 
