@@ -175,13 +175,25 @@ public final class Replies {
 	 * Return whether a client that does not queue on the masters holds the lock.
 	 */
 	public boolean hasForeignHolder() {
-		return count((reply) -> reply instanceof Busy busy && busy.isForeign()) > 0;
+		return foreignHolders() > 0;
+	}
+
+	private int foreignHolders() {
+		return count((reply) -> reply instanceof Busy busy && busy.isForeign());
+	}
+
+	/**
+	 * Return the holder for messages. Redisson's Redlock has another owner on each
+	 * master, so a majority of any foreign holders suffices.
+	 */
+	@Nullable Busy holderToReport() {
+		return isMajority(foreignHolders()) ? likelyHolder() : holder();
 	}
 
 	/**
 	 * Return who holds the lock, or {@code null} unless a majority agrees on that.
 	 */
-	public @Nullable Busy holder() {
+	private @Nullable Busy holder() {
 		Busy holder = likelyHolder();
 		return (holder != null && isMajority(heldBy(holder))) ? holder : null;
 	}
@@ -257,7 +269,7 @@ public final class Replies {
 	 * @param tried the time spent and the number of rounds, as text
 	 */
 	public RedLockException failure(Verdict verdict, List<String> keys, Duration lease, String tried) {
-		Busy holder = holder();
+		Busy holder = holderToReport();
 		if (verdict.isContended() && holder != null) {
 			String message = "The lock on %s is %s; other instances waiting: %d; gave up %s".formatted(keys, holder,
 					holder.queue().others(), tried);

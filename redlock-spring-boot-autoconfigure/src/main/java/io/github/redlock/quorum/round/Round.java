@@ -222,7 +222,7 @@ public final class Round {
 	 * Return the holder to which this round was lost, or {@code null} if none is known.
 	 */
 	public @Nullable Busy holder() {
-		return this.verdict.join().isContended() ? this.replies.holder() : null;
+		return this.verdict.join().isContended() ? this.replies.holderToReport() : null;
 	}
 
 	/**
