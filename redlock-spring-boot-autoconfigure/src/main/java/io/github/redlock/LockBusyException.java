@@ -61,17 +61,17 @@ public class LockBusyException extends RedLockException {
 
 	/**
 	 * Return the name of the instance that held the lock when the masters were last
-	 * asked.
+	 * asked, or of this instance if one of its callers holds it.
 	 * @return the property {@code redlock.instance-name} of that instance, or
-	 * {@code null} if it is unknown or a caller in this process holds the lock
+	 * {@code null} if it is unknown
 	 */
 	public @Nullable String getHolder() {
 		return this.holder;
 	}
 
 	/**
-	 * Return how long the lease of the holder had left when the masters were last asked.
-	 * The holder may renew it.
+	 * Return how long the lease of the holder had left when it was last seen. The holder
+	 * may renew it, or release it earlier.
 	 * @return the time, or {@code null} if it is unknown or the lock never expires
 	 */
 	public @Nullable Duration getRemaining() {

@@ -60,7 +60,7 @@ public sealed interface RedLockEvent {
 	 *
 	 * @param keys the keys of the lock
 	 * @param holder the name of the instance that holds the lock, or {@code null} if it
-	 * is unknown or the masters were not asked
+	 * is unknown
 	 * @param remaining the time until the lease of the holder expires unless it is
 	 * renewed, or {@code null} if it is unknown
 	 * @param othersWaiting how many other instances wait for the lock, or {@code null} if

@@ -46,14 +46,15 @@ final class InstanceName {
 	 * Return the name of this instance.
 	 * @param configured the value of the property, or {@code null}
 	 * @param environment provides the name of the application
+	 * @param local whether all instances are in this JVM, so that the host is not needed
 	 * @return the configured name, or one such as {@code orders@node-7:4711}
 	 */
-	static String of(@Nullable String configured, Environment environment) {
+	static String of(@Nullable String configured, Environment environment, boolean local) {
 		if (configured != null) {
 			return checked(configured);
 		}
 		String application = environment.getProperty("spring.application.name");
-		String process = host() + ":" + new ApplicationPid();
+		String process = (local ? "localhost" : host()) + ":" + new ApplicationPid();
 		return KeyRules.printable(StringUtils.hasText(application) ? application + "@" + process : process);
 	}
 

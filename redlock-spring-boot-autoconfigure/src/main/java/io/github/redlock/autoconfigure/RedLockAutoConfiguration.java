@@ -133,10 +133,11 @@ public final class RedLockAutoConfiguration {
 		@Bean(destroyMethod = "")
 		Masters redLockMasters(ValidatedProperties properties, RedLockProperties configured, Environment environment,
 				ObjectProvider<RedissonConfigCustomizer> customizers, RedLockShutdown shutdown) {
-			if (configured.getMode() == RedLockProperties.Mode.LOCAL) {
-				return shutdown.closeLast(new InMemoryMasters(properties.keyPrefix()));
+			boolean local = (configured.getMode() == RedLockProperties.Mode.LOCAL);
+			String instanceName = InstanceName.of(configured.getInstanceName(), environment, local);
+			if (local) {
+				return shutdown.closeLast(new InMemoryMasters(properties.keyPrefix(), instanceName));
 			}
-			String instanceName = InstanceName.of(configured.getInstanceName(), environment);
 			Masters masters = shutdown.closeLast(new RedissonMasters(properties.addresses(),
 					properties.redissonSettings(instanceName), customizers.orderedStream().toList()));
 			shutdown.closeLast(WarmUp.schedule(masters)::cancel);

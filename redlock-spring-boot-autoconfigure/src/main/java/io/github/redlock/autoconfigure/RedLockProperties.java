@@ -95,8 +95,8 @@ public class RedLockProperties {
 	private Duration maxLease = Duration.ofMinutes(1);
 
 	/**
-	 * Name of this instance, such as 'orders@node-7:4711'. Other instances that wait for
-	 * its locks report it.
+	 * Name of this instance, such as 'orders@node-7:4711'. Callers that wait for its
+	 * locks report it.
 	 */
 	private @Nullable String instanceName;
 

@@ -56,12 +56,13 @@ public final class InMemoryMasters implements Masters {
 	/**
 	 * Create an instance, and log a warning that its locks are limited to this JVM.
 	 * @param keyPrefix the prefix of all keys
+	 * @param instanceName the name that others see as the holder of its locks
 	 */
-	public InMemoryMasters(String keyPrefix) {
+	public InMemoryMasters(String keyPrefix, String instanceName) {
 		this.timer = new ScheduledThreadPoolExecutor(1, new DaemonThreadFactory("redlock-timer"));
 		this.timer.setRemoveOnCancelPolicy(true);
 		this.timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-		this.node = new InMemoryNode(keyPrefix);
+		this.node = new InMemoryNode(keyPrefix, instanceName);
 		logger.log(Level.WARNING, "Locks are kept in the memory of this JVM (redlock.mode=local) "
 				+ "and do not exclude other processes. Use this mode for tests only");
 	}

@@ -51,12 +51,16 @@ final class InMemoryNode implements LockNode {
 
 	private final String keyPrefix;
 
+	private final String instanceName;
+
 	/**
 	 * Create a node.
 	 * @param keyPrefix the prefix of all keys
+	 * @param instanceName the name that others see as the holder of its locks
 	 */
-	InMemoryNode(String keyPrefix) {
+	InMemoryNode(String keyPrefix, String instanceName) {
 		this.keyPrefix = keyPrefix;
+		this.instanceName = instanceName;
 	}
 
 	// based on the monotonic clock: a change of the wall clock must not expire locks
@@ -76,8 +80,14 @@ final class InMemoryNode implements LockNode {
 	}
 
 	@Override
+	public String instanceName() {
+		return this.instanceName;
+	}
+
+	@Override
 	public CompletionStage<TimedReply> acquire(LockRequest request, long proposal) {
-		return locked(() -> new TimedReply(table.acquire(prefixed(request), proposal), steadyMicros()));
+		return locked(
+				() -> new TimedReply(table.acquire(prefixed(request), proposal, this.instanceName), steadyMicros()));
 	}
 
 	@Override

@@ -22,6 +22,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -72,18 +73,24 @@ public final class LockTable {
 		this.publisher = publisher;
 	}
 
+	public AcquireReply acquire(LockRequest request, long proposal) {
+		return acquire(request, proposal, null);
+	}
+
 	/**
 	 * Request a lock on all keys of a request.
 	 * @param request the request; with a lease of zero, the keys are only inspected
 	 * @param proposal the fencing token to store if it is greater than all stored ones
+	 * @param instance the name of the calling instance, or {@code null} if it has none
 	 */
-	public AcquireReply acquire(LockRequest request, long proposal) {
+	AcquireReply acquire(LockRequest request, long proposal, @Nullable String instance) {
 		if (isTombstoned(request)) {
 			return new AcquireReply.AlreadyReleased();
 		}
 		long now = this.clock.getAsLong();
 		long stored = token(request.keys());
 		String holder = null;
+		String holderName = null;
 		long end = 0;
 		int longestQueue = 0;
 		for (String key : request.keys()) {
@@ -91,6 +98,7 @@ public final class LockTable {
 			Held held = held(key);
 			if (held != null && !held.owner.equals(request.owner())) {
 				holder = held.owner;
+				holderName = (held.end > end) ? held.instance : holderName;
 				end = Math.max(end, held.end);
 			}
 		}
@@ -99,7 +107,7 @@ public final class LockTable {
 				: new Reserved(Duration.ZERO, stored, new QueueState(longestQueue, 0));
 		if (holder != null) {
 			// only the owners of Redisson contain a colon
-			return new Busy(micros(end - now), stored, holder, turn.queue(), null, holder.indexOf(':') >= 0);
+			return new Busy(micros(end - now), stored, holder, turn.queue(), holderName, holder.indexOf(':') >= 0);
 		}
 		if (!Duration.ZERO.equals(turn.remaining())) {
 			return turn;
@@ -110,7 +118,7 @@ public final class LockTable {
 		leaveQueues(request);
 		long token = Math.max(stored + request.tokens(), proposal);
 		sweepIfGrown();
-		hold(request);
+		hold(request, instance);
 		store(request.keys(), token);
 		return new Granted(token, new QueueState(0, turn.queue().lastTicket()));
 	}
@@ -131,7 +139,7 @@ public final class LockTable {
 		if (!owns(request)) {
 			return false;
 		}
-		hold(request);
+		hold(request, Objects.requireNonNull(this.locks.get(request.keys().get(0))).instance);
 		return true;
 	}
 
@@ -184,7 +192,7 @@ public final class LockTable {
 		return this.locks.entrySet()
 			.stream()
 			.filter((lock) -> lock.getValue().end > now && lock.getKey().startsWith(prefix))
-			.map((lock) -> new LockScan.Lock(lock.getKey().substring(prefix.length()), null,
+			.map((lock) -> new LockScan.Lock(lock.getKey().substring(prefix.length()), lock.getValue().instance,
 					micros(lock.getValue().end - now), token(List.of(lock.getKey())), waiting(lock.getKey()).size()))
 			.toList();
 	}
@@ -211,18 +219,14 @@ public final class LockTable {
 	}
 
 	// a late request does not shorten the lock of its owner
-	private void hold(LockRequest request) {
-		Held held = held(request);
+	private void hold(LockRequest request, @Nullable String instance) {
+		Held held = new Held(request.owner(), instance, endOf(request), TimeUnit.MICROSECONDS.convert(request.lease()));
 		for (String key : request.keys()) {
 			Held present = held(key);
 			if (present == null || !present.owner.equals(held.owner) || present.end < held.end) {
 				this.locks.put(key, held);
 			}
 		}
-	}
-
-	private Held held(LockRequest request) {
-		return new Held(request.owner(), endOf(request), TimeUnit.MICROSECONDS.convert(request.lease()));
 	}
 
 	private long endOf(LockRequest request) {
@@ -238,7 +242,7 @@ public final class LockTable {
 		long now = this.clock.getAsLong();
 		if (held != null && held.end - now > held.lease) {
 			// the clock was set back
-			held = new Held(held.owner, now + held.lease, held.lease);
+			held = new Held(held.owner, held.instance, now + held.lease, held.lease);
 			this.locks.put(key, held);
 		}
 		return (held != null && held.end > now) ? held : null;
@@ -358,7 +362,7 @@ public final class LockTable {
 
 	}
 
-	private record Held(String owner, long end, long lease) {
+	private record Held(String owner, @Nullable String instance, long end, long lease) {
 
 	}
 

@@ -70,7 +70,7 @@ public final class WarmUp {
 	 * @return whether both have received it
 	 */
 	static boolean run() {
-		InMemoryNode node = new InMemoryNode(UUID.randomUUID() + ":");
+		InMemoryNode node = new InMemoryNode(UUID.randomUUID() + ":", KEY);
 		RedLockClient one = process(node);
 		RedLockClient other = process(node);
 		List<CompletableFuture<Void>> waiters = one.lock(KEY)

@@ -166,7 +166,8 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	private void queueingTimedOut() {
-		lostRoundAhead().ifPresentOrElse(this::giveUp, () -> fail(LockFailures.busy(this.keys, elapsed())));
+		lostRoundAhead().ifPresentOrElse(this::giveUp,
+				() -> fail(LockFailures.busy(this.keys, elapsed(), this.context)));
 	}
 
 	// only the first caller asks the masters, so it alone knows of a holder or an outage
@@ -183,7 +184,7 @@ final class Acquisition implements CallerQueues.Caller {
 		this.retries.begin(timeLeft());
 	}
 
-	// a poll goes to the back, or thousands of old waiters would starve all newer callers
+	// polls wait behind other rounds, or thousands of old waiters would starve new ones
 	private void awaitLimiter() {
 		long since = this.retries.isPolling() ? this.quorum.clocks().nanoTime() : this.start;
 		this.waitTimeout = this.quorum.limiter()
@@ -384,7 +385,7 @@ final class Acquisition implements CallerQueues.Caller {
 
 	@Nullable LockWaiter waiter() {
 		Busy holder = lostRoundAhead().map(Round::holder).orElse(null);
-		return this.doneWaiting ? null : LockWaiter.of(this.options.name(), this.keys, elapsed(), holder);
+		return this.doneWaiting ? null : LockWaiter.of(this.options.name(), this.keys, elapsed(), holder, this.context);
 	}
 
 	private Duration timeLeft() {

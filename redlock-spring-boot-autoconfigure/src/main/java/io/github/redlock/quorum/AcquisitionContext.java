@@ -17,13 +17,16 @@
 package io.github.redlock.quorum;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.random.RandomGenerator;
 
 import io.github.redlock.quorum.queue.Announcements;
 import io.github.redlock.quorum.queue.CallerQueues;
 import io.github.redlock.quorum.queue.Tickets;
 import io.github.redlock.quorum.round.Quorum;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What all acquisitions of this process share.
@@ -33,20 +36,36 @@ import io.github.redlock.quorum.round.Quorum;
  * @param tickets issues the tickets for the queues of the masters
  * @param announcements receives the announcements that this process is next
  * @param process the name of this process in the queues of the masters
+ * @param instanceName its name for people
  * @param random the source of randomness
  * @param notifier is notified when leases begin and end
  * @param observer measures acquisitions
  */
 record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tickets tickets,
-		Announcements announcements, String process, RandomGenerator random, LeaseNotifier notifier,
-		QuorumObserver observer) {
+		Announcements announcements, String process, String instanceName, RandomGenerator random,
+		LeaseNotifier notifier, QuorumObserver observer) {
 
-	static AcquisitionContext of(Quorum quorum, RandomGenerator random, LeaseNotifier notifier,
+	static AcquisitionContext of(Quorum quorum, String instanceName, RandomGenerator random, LeaseNotifier notifier,
 			QuorumObserver observer) {
 		String process = HexFormat.of().toHexDigits(random.nextInt());
 		CallerQueues<Acquisition> callers = new CallerQueues<>();
 		return new AcquisitionContext(quorum, callers, new Tickets(quorum.clocks()),
-				new Announcements(quorum, process, callers), process, random, notifier, observer);
+				new Announcements(quorum, process, callers), process, instanceName, random, notifier, observer);
+	}
+
+	/**
+	 * Return what is left of a lease that a caller of this process has on any of the
+	 * keys.
+	 * @return the time, or {@code null} if there is no valid one
+	 */
+	@Nullable Duration remainingOfLeaseOn(List<String> keys) {
+		return keys.stream()
+			.flatMap((key) -> this.callers.first(key).map(Acquisition::result).stream())
+			.filter((result) -> result.isDone() && !result.isCompletedExceptionally())
+			.map((result) -> result.join().remaining())
+			.filter((remaining) -> !remaining.isZero())
+			.findFirst()
+			.orElse(null);
 	}
 
 	/**

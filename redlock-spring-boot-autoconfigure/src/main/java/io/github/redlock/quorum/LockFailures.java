@@ -42,7 +42,14 @@ final class LockFailures {
 				"The lock on " + keys + " can no longer be acquired: the application is shutting down", keys, null);
 	}
 
-	static LockBusyException busy(List<String> keys, Duration waited) {
+	static LockBusyException busy(List<String> keys, Duration waited, AcquisitionContext context) {
+		Duration remaining = context.remainingOfLeaseOn(keys);
+		if (remaining != null) {
+			return new LockBusyException(
+					"The lock on %s is held by another caller in this instance, %s, for another %d ms; gave up after %d ms"
+						.formatted(keys, context.instanceName(), remaining.toMillis(), waited.toMillis()),
+					keys, context.instanceName(), remaining, null);
+		}
 		return new LockBusyException("The lock on " + keys
 				+ " is still held or requested by other callers in this process after " + waited.toMillis() + " ms",
 				keys);

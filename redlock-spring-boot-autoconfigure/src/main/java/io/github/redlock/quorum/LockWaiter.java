@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param name the name for locks of this kind, or {@code null} if there is none
  * @param keys the requested keys, without the prefix
  * @param since how long the caller has been waiting
- * @param holder the name of the instance that held the lock according to the last
- * replies, or {@code null} if it is unknown or the lock is held in this process
+ * @param holder the name of the instance that holds the lock, which may be this one, or
+ * {@code null} if it is unknown
  * @param remaining how long the holder's lease lasts unless it is renewed, or
  * {@code null} if it is unknown
  * @param othersWaiting how many other instances wait for the lock, or {@code null} if it
@@ -39,10 +39,13 @@ import org.jspecify.annotations.Nullable;
 public record LockWaiter(@Nullable String name, List<String> keys, Duration since, @Nullable String holder,
 		@Nullable Duration remaining, @Nullable Integer othersWaiting) {
 
-	static LockWaiter of(@Nullable String name, List<String> keys, Duration since, @Nullable Busy holder) {
-		return (holder != null)
-				? new LockWaiter(name, keys, since, holder.instance(), holder.remaining(), holder.queue().others())
-				: new LockWaiter(name, keys, since, null, null, null);
+	static LockWaiter of(@Nullable String name, List<String> keys, Duration since, @Nullable Busy holder,
+			AcquisitionContext context) {
+		if (holder != null) {
+			return new LockWaiter(name, keys, since, holder.instance(), holder.remaining(), holder.queue().others());
+		}
+		Duration remaining = context.remainingOfLeaseOn(keys);
+		return new LockWaiter(name, keys, since, (remaining != null) ? context.instanceName() : null, remaining, null);
 	}
 
 }

@@ -83,15 +83,16 @@ public final class QuorumLocks implements AutoCloseable {
 	public QuorumLocks(List<? extends LockNode> nodes, QuorumSettings settings, Clocks clocks, EventLoop loop,
 			RandomGenerator random, CallbackExecutor callbacks, Iterable<? extends RedLockListener> listeners,
 			QuorumObserver observer) {
-		this(Quorum.of(nodes, settings, clocks, loop, observer), random, callbacks, listeners, observer);
+		this(Quorum.of(nodes, settings, clocks, loop, observer), nodes.get(0).instanceName(), random, callbacks,
+				listeners, observer);
 	}
 
-	QuorumLocks(Quorum quorum, RandomGenerator random, CallbackExecutor callbacks,
+	QuorumLocks(Quorum quorum, String instanceName, RandomGenerator random, CallbackExecutor callbacks,
 			Iterable<? extends RedLockListener> listeners, QuorumObserver observer) {
 		this.quorum = quorum;
 		this.loop = quorum.loop();
 		this.notifier = new LeaseNotifier(callbacks, listeners);
-		this.context = AcquisitionContext.of(quorum, random, this.notifier, observer);
+		this.context = AcquisitionContext.of(quorum, instanceName, random, this.notifier, observer);
 		this.watch = new MasterWatch(quorum);
 		this.inspection = new Inspection(quorum);
 		this.loop.execute(this.watch::begin);

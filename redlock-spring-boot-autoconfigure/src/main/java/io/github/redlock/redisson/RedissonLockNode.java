@@ -121,6 +121,11 @@ final class RedissonLockNode implements LockNode {
 	}
 
 	@Override
+	public String instanceName() {
+		return this.instanceName;
+	}
+
+	@Override
 	public boolean logsOutage() {
 		return this.connection.logsOutage();
 	}

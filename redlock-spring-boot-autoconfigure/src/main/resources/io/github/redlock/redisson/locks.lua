@@ -206,14 +206,14 @@ local function slow_path(time)
     return string.match(call('get', 'redlock:turn:' .. lock) or '', '%S+') == process
   end
 
-  -- Enters a process into the queue of a lock, or raises its ticket. This shows that it is alive, so its reservation begins anew.
+  -- Enters a process into the queue of a lock, or raises its ticket. It is alive, so it cannot miss an earlier reservation.
   -- Waiting processes ask once a second. One that has not asked for ten seconds has crashed, and is removed.
   local function enter_queue(lock, process, ticket)
     local queue, asked, second = 'redlock:queue:' .. lock, 'redlock:asked:' .. lock, (time or call('time'))[1]
     if tonumber(call('zscore', queue, process) or 0) < tonumber(ticket) then
       call('zadd', queue, ticket, process)
     end
-    -- a master whose memory is full rejects only the first write of a script, and never this one
+    -- first, so that a process can keep waiting on a master whose memory is full: it accepts this write, and then all further ones
     call('pexpire', queue, '10000')
     call('zadd', asked, second, process)
     call('pexpire', asked, '10000')
@@ -294,7 +294,7 @@ local function slow_path(time)
         end
         if not latest or ttl < 0 or (remaining >= 0 and ttl > remaining) then
           remaining = ttl
-          latest = holder .. ' ' .. string.gsub(string.sub(entry[2] or '', 1, 200), '%c', '?')
+          latest = holder .. ' ' .. string.gsub(string.sub(entry[2] or '', 1, 220), '%c', '?')
         end
       end
     end
@@ -336,8 +336,11 @@ local function slow_path(time)
     end
     local waiting = call('zrange', queue, '0', stay_queued and '0' or '7')
     local head = waiting[1]
-    -- a process with a reservation knows that the lock was free before
-    if not head or call('exists', lock) == 1 or (not released and is_reserved_for(lock, head)) or (stay_queued and head == process) then
+    if not head or call('exists', lock) == 1 then
+      return
+    end
+    -- the first process already knows that the lock is free if it has released it, or has a reservation
+    if (stay_queued and head == process) or (not released and is_reserved_for(lock, head)) then
       return
     end
     -- backwards, since Redis writes to the last of these connections first

@@ -75,9 +75,10 @@ class EventsTests {
 			lease.close();
 			Lease lost = redLock.lock("b").lease(Duration.ofSeconds(1)).renew(false).acquire();
 			await().until(() -> !lost.isValid());
-			assertThat(application.getBean(Recorder.class).events).contains(new RedLockEvent.Acquired(lease),
-					new RedLockEvent.Busy(List.of("a")), new RedLockEvent.Released(lease),
-					new RedLockEvent.Acquired(lost));
+			assertThat(application.getBean(Recorder.class).events)
+				.contains(new RedLockEvent.Acquired(lease), new RedLockEvent.Released(lease),
+						new RedLockEvent.Acquired(lost))
+				.anyMatch((event) -> event instanceof RedLockEvent.Busy busy && busy.keys().equals(List.of("a")));
 			await().untilAsserted(
 					() -> assertThat(application.getBean(Recorder.class).events).contains(new RedLockEvent.Lost(lost)));
 		}

@@ -30,6 +30,8 @@ import io.github.redlock.test.EmbeddedRedLock;
 import io.github.redlock.test.RedisMasters;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
 import org.redisson.client.codec.StringCodec;
@@ -67,11 +69,14 @@ class HolderNameTests {
 					"redlock.connect-timeout=10s");
 	}
 
-	@Test
-	void exceptionAndEventNameTheHolder() {
-		this.runner.withPropertyValues("redlock.instance-name=billing@node-7").run((holder) -> {
+	@ParameterizedTest
+	@ValueSource(strings = { "redis", "local" })
+	void exceptionAndEventNameTheHolder(String mode) {
+		ApplicationContextRunner runner = this.runner.withPropertyValues("redlock.mode=" + mode);
+		runner.withPropertyValues("redlock.instance-name=billing@node-7").run((holder) -> {
 			try (Lease lease = holder.getBean(RedLockClient.class).lock("orders:42").acquire()) {
-				this.runner.run((context) -> {
+				lease.renew();
+				runner.run((context) -> {
 					RedLockClient redLock = context.getBean(RedLockClient.class);
 					assertThatExceptionOfType(LockBusyException.class)
 						.isThrownBy(() -> redLock.lock("orders:42").waitFor(Duration.ZERO).acquire())
@@ -87,6 +92,39 @@ class HolderNameTests {
 							assertThat(event.othersWaiting()).isZero();
 						});
 				});
+			}
+		});
+	}
+
+	@Test
+	void namesThisInstanceIfOneOfItsCallersHoldsTheLock() {
+		this.runner.withPropertyValues("redlock.instance-name=billing@node-7").run((context) -> {
+			RedLockClient redLock = context.getBean(RedLockClient.class);
+			Lease lease = redLock.lock("orders:42").acquire();
+			assertThatExceptionOfType(LockBusyException.class)
+				.isThrownBy(() -> redLock.lock("orders:42").waitFor(Duration.ZERO).acquire())
+				.withMessageContaining("is held by another caller in this instance, billing@node-7, for another ")
+				.satisfies((busy) -> {
+					assertThat(busy.getHolder()).isEqualTo("billing@node-7");
+					assertThat(busy.getRemaining()).isBetween(Duration.ofSeconds(15), Duration.ofSeconds(30));
+				});
+			CompletableFuture<Lease> next = waiting(redLock);
+			assertThat(context.getBean(QuorumLocks.class).waiting()).singleElement().satisfies((waiter) -> {
+				assertThat(waiter.holder()).isEqualTo("billing@node-7");
+				assertThat(waiter.remaining()).isPositive();
+			});
+			lease.close();
+			next.join().close();
+		});
+	}
+
+	@Test
+	void reportsTheLongestNameCompletely() {
+		String name = "n".repeat(200);
+		this.runner.withPropertyValues("redlock.instance-name=" + name).run((context) -> {
+			RedLockClient redLock = context.getBean(RedLockClient.class);
+			try (Lease lease = redLock.lock("orders:45").atLeast(Duration.ofDays(365)).acquire()) {
+				assertThat(redLock.inspect("orders:45").orElseThrow().instance()).isEqualTo(name);
 			}
 		});
 	}
@@ -147,7 +185,11 @@ class HolderNameTests {
 			this.runner.run((context) -> assertThatExceptionOfType(LockBusyException.class)
 				.isThrownBy(
 						() -> context.getBean(RedLockClient.class).lock("orders:43").waitFor(Duration.ZERO).acquire())
-				.withMessageContaining("held by the Redisson client " + clients[0].getId() + ":"));
+				.satisfies((busy) -> {
+					assertThat(busy.getHolder()).startsWith("the Redisson client ");
+					assertThat(clients).anyMatch((client) -> busy.getMessage().contains(client.getId()));
+					assertThat(busy.getRemaining()).isPositive();
+				}));
 		}
 		finally {
 			for (RedissonClient client : clients) {

@@ -36,24 +36,24 @@ class InstanceNameTests {
 	@Test
 	void consistsOfApplicationHostAndProcess() {
 		this.environment.setProperty("spring.application.name", "orders");
-		assertThat(InstanceName.of(null, this.environment)).matches("orders@[^@:]+:" + new ApplicationPid());
+		assertThat(InstanceName.of(null, this.environment, false)).matches("orders@[^@:]+:" + new ApplicationPid());
 	}
 
 	@Test
 	void doesNotRequireAnApplicationName() {
-		assertThat(InstanceName.of(null, this.environment)).matches("[^@:]+:" + new ApplicationPid());
+		assertThat(InstanceName.of(null, this.environment, false)).matches("[^@:]+:" + new ApplicationPid());
 	}
 
 	@Test
 	void canBeConfigured() {
-		assertThat(InstanceName.of("node 7", this.environment)).isEqualTo("node 7");
+		assertThat(InstanceName.of("node 7", this.environment, false)).isEqualTo("node 7");
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "", "  ", "4711", "a\nWARN forged" })
 	void rejectsUnreadableNames(String name) {
 		assertThatExceptionOfType(InvalidRedLockPropertyException.class)
-			.isThrownBy(() -> InstanceName.of(name, this.environment))
+			.isThrownBy(() -> InstanceName.of(name, this.environment, false))
 			.withMessageContaining("redlock.instance-name")
 			.withMessageNotContaining("\n");
 	}
@@ -61,9 +61,9 @@ class InstanceNameTests {
 	@Test
 	void rejectsNamesThatMastersWouldTruncate() {
 		String name = "é".repeat(100);
-		assertThat(InstanceName.of(name, this.environment)).isEqualTo(name);
+		assertThat(InstanceName.of(name, this.environment, false)).isEqualTo(name);
 		assertThatExceptionOfType(InvalidRedLockPropertyException.class)
-			.isThrownBy(() -> InstanceName.of(name + "e", this.environment))
+			.isThrownBy(() -> InstanceName.of(name + "e", this.environment, false))
 			.withMessageContaining("longer than 200 bytes");
 	}
 

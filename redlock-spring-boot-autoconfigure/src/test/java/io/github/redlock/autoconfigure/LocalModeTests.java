@@ -192,7 +192,7 @@ class LocalModeTests {
 				assertThat(tryOnce(one, "first")).hasValueSatisfying(Lease::close);
 				assertThatExceptionOfType(LockBusyException.class)
 					.isThrownBy(() -> redLock(other).lock("third").waitFor(Duration.ZERO).acquire())
-					.withMessageContaining("is held elsewhere for another");
+					.withMessageContaining("is held by localhost:" + ProcessHandle.current().pid() + " for another");
 			}
 			assertThat(tryOnce(other, "first", "second")).hasValueSatisfying(Lease::close);
 		}));

@@ -51,7 +51,7 @@ class InMemoryMastersTests {
 
 	@Test
 	void reportTheHolderOfAKeyAndTheRemainingTime() {
-		try (InMemoryMasters masters = new InMemoryMasters("lock:")) {
+		try (InMemoryMasters masters = new InMemoryMasters("lock:", "test")) {
 			long proposal = Clocks.system().wallMicros();
 			assertThat(acquire(masters, this.first, proposal)).isEqualTo(new Granted(proposal));
 			assertThat(acquire(masters, this.first, proposal)).isEqualTo(new Granted(proposal + 1));
@@ -68,7 +68,7 @@ class InMemoryMastersTests {
 
 	@Test
 	void rejectAnAcquireThatArrivesAfterItsRelease() {
-		try (InMemoryMasters masters = new InMemoryMasters("lock:")) {
+		try (InMemoryMasters masters = new InMemoryMasters("lock:", "test")) {
 			assertThat(get(node(masters).release(this.first, 1, false))).isFalse();
 			assertThat(acquire(masters, this.first, 1)).isEqualTo(new AcquireReply.AlreadyReleased());
 			assertThat(acquire(masters, this.first.withTokens(0), 1)).isEqualTo(new AcquireReply.AlreadyReleased());
@@ -78,7 +78,7 @@ class InMemoryMastersTests {
 
 	@Test
 	void rejectEveryRequestThatArrivesAfterItsRelease() {
-		try (InMemoryMasters masters = new InMemoryMasters("lock:")) {
+		try (InMemoryMasters masters = new InMemoryMasters("lock:", "test")) {
 			assertThat(acquire(masters, this.first, 1)).isInstanceOf(Granted.class);
 			assertThat(get(node(masters).release(this.first, 1, false))).isTrue();
 			assertThat(acquire(masters, this.first, 1)).isInstanceOf(Granted.class);
@@ -90,7 +90,7 @@ class InMemoryMastersTests {
 
 	@Test
 	void storeATokenForTheHolderOnlyAndNeverASmallerOne() {
-		try (InMemoryMasters masters = new InMemoryMasters("lock:")) {
+		try (InMemoryMasters masters = new InMemoryMasters("lock:", "test")) {
 			long token = ((Granted) acquire(masters, this.first, Clocks.system().wallMicros())).token();
 			assertThat(get(node(masters).confirm(this.first, token - 1))).isFalse();
 			assertThat(get(node(masters).confirm(this.second, token + 5))).isFalse();
@@ -101,7 +101,7 @@ class InMemoryMastersTests {
 
 	@Test
 	void repairAFreeKeyOnlyForItsOwner() {
-		try (InMemoryMasters masters = new InMemoryMasters("lock:")) {
+		try (InMemoryMasters masters = new InMemoryMasters("lock:", "test")) {
 			long token = Clocks.system().wallMicros();
 			assertThat(acquire(masters, this.first.withTokens(0), token)).isEqualTo(new Granted(token));
 			assertThat(acquire(masters, this.second.withTokens(0), token)).isInstanceOf(Busy.class);
@@ -114,8 +114,8 @@ class InMemoryMastersTests {
 	void announceAReleaseToTheWaitingInstanceUntilItIsClosed() {
 		List<String> announced = new ArrayList<>();
 		LockRequest waiting = this.second.withTicket(1);
-		try (InMemoryMasters masters = new InMemoryMasters("lock:")) {
-			try (InMemoryMasters other = new InMemoryMasters("lock:")) {
+		try (InMemoryMasters masters = new InMemoryMasters("lock:", "test")) {
+			try (InMemoryMasters other = new InMemoryMasters("lock:", "test")) {
 				node(other).subscribe(waiting.process(), () -> announced.add("subscribed"),
 						(key, ahead) -> announced.add(key + " " + ahead));
 				acquire(masters, this.first, 1);
@@ -130,7 +130,7 @@ class InMemoryMastersTests {
 
 	@Test
 	void closeAtOnceAndStillRunCallbacks() {
-		InMemoryMasters masters = new InMemoryMasters("lock:");
+		InMemoryMasters masters = new InMemoryMasters("lock:", "test");
 		AtomicInteger ran = new AtomicInteger();
 		masters.eventLoop().schedule(ran::incrementAndGet, LEASE);
 		masters.eventLoop().schedule(ran::incrementAndGet, Duration.ZERO);

@@ -332,8 +332,8 @@ class QueueTests implements InvocationHandler, Clocks {
 		assertThat(holderReportedTo(singleAttempt(locks))).isEqualTo("instance b");
 		this.granting = true;
 		announce();
-		assertThat(locks.waiting()).map(LockWaiter::holder).containsOnlyNulls();
-		assertThat(holderReportedTo(singleAttempt(locks))).isNull();
+		assertThat(locks.waiting()).map(LockWaiter::holder).containsExactly("this instance");
+		assertThat(holderReportedTo(singleAttempt(locks))).isEqualTo("this instance");
 	}
 
 	@Test
@@ -462,6 +462,9 @@ class QueueTests implements InvocationHandler, Clocks {
 
 	@Override
 	public Object invoke(Object proxy, Method method, @Nullable Object[] arguments) throws Throwable {
+		if (method.getName().equals("instanceName")) {
+			return "this instance";
+		}
 		if (method.isDefault()) {
 			return InvocationHandler.invokeDefault(proxy, method, arguments);
 		}

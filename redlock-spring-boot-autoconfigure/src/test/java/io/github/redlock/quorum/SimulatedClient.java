@@ -120,8 +120,8 @@ final class SimulatedClient implements Clocks, Timer {
 				: right.clocks();
 		Quorum quorum = new Quorum(right.masters(), majority(bug), right.settings(), clocks, right.loop(),
 				right.limiter(), right.acquisitionLogger(), right.renewalLogger(), right.releaseLogger());
-		this.locks = new QuorumLocks(quorum, new Random(world.random.nextLong()), Runnable::run, List.of(listener()),
-				QuorumObserver.NONE);
+		this.locks = new QuorumLocks(quorum, "process-" + number, new Random(world.random.nextLong()), Runnable::run,
+				List.of(listener()), QuorumObserver.NONE);
 	}
 
 	private int majority(@Nullable PlantedBug bug) {

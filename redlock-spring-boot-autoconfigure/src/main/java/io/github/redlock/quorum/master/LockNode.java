@@ -49,6 +49,13 @@ public interface LockNode {
 	String name();
 
 	/**
+	 * Return the name of this instance, which the master stores with its locks.
+	 */
+	default String instanceName() {
+		return "unnamed";
+	}
+
+	/**
 	 * Set the time that requests contain, so that no wrong clock of this master ends its
 	 * quarantine. The default does nothing.
 	 * @param agreedTime returns the time on which the masters agree, in microseconds
@@ -134,7 +141,7 @@ public interface LockNode {
 	CompletionStage<Boolean> release(LockRequest request, int unanswered, boolean stayQueued);
 
 	/**
-	 * Remove a key regardless of its owner, and notify subscribers.
+	 * Remove a key regardless of its owner, and announce that as a release.
 	 * @return whether the key existed
 	 */
 	CompletionStage<Boolean> breakLock(String key);
