@@ -78,7 +78,14 @@ class EventsTests {
 			assertThat(application.getBean(Recorder.class).events)
 				.contains(new RedLockEvent.Acquired(lease), new RedLockEvent.Released(lease),
 						new RedLockEvent.Acquired(lost))
-				.anyMatch((event) -> event instanceof RedLockEvent.Busy busy && busy.keys().equals(List.of("a")));
+				.filteredOn(RedLockEvent.Busy.class::isInstance)
+				.singleElement()
+				.isInstanceOfSatisfying(RedLockEvent.Busy.class, (busy) -> {
+					assertThat(busy.keys()).containsExactly("a");
+					assertThat(busy.holder()).endsWith(":" + ProcessHandle.current().pid());
+					assertThat(busy.remaining()).isPositive();
+					assertThat(busy.othersWaiting()).isNull();
+				});
 			await().untilAsserted(
 					() -> assertThat(application.getBean(Recorder.class).events).contains(new RedLockEvent.Lost(lost)));
 		}

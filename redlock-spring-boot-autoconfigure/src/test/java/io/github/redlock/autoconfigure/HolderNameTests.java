@@ -187,7 +187,8 @@ class HolderNameTests {
 						() -> context.getBean(RedLockClient.class).lock("orders:43").waitFor(Duration.ZERO).acquire())
 				.satisfies((busy) -> {
 					assertThat(busy.getHolder()).startsWith("the Redisson client ");
-					assertThat(clients).anyMatch((client) -> busy.getMessage().contains(client.getId()));
+					assertThat(clients).anyMatch((client) -> busy.getMessage()
+						.contains("held by the Redisson client " + client.getId() + ":"));
 					assertThat(busy.getRemaining()).isPositive();
 				}));
 		}
