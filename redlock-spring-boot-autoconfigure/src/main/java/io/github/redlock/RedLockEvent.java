@@ -69,10 +69,6 @@ public sealed interface RedLockEvent {
 	record Busy(List<String> keys, @Nullable String holder, @Nullable Duration remaining,
 			@Nullable Integer othersWaiting) implements RedLockEvent {
 
-		public Busy(List<String> keys) {
-			this(keys, null, null, null);
-		}
-
 	}
 
 	/**

@@ -88,8 +88,8 @@ final class Acquisition implements CallerQueues.Caller {
 	/** The ticket for the queues of the masters, the same in all rounds, or zero. */
 	private long ticket;
 
-	/** The last decided round, if it was lost. Inherited from the previous caller. */
-	private @Nullable Round lastLost;
+	/** What the callers behind this one report if they time out; none after a win. */
+	private @Nullable Round lossToReport;
 
 	/** Whether the caller no longer waits. A holder stays in the queues. */
 	private boolean doneWaiting;
@@ -167,13 +167,13 @@ final class Acquisition implements CallerQueues.Caller {
 
 	private void queueingTimedOut() {
 		lostRoundAhead().ifPresentOrElse(this::giveUp,
-				() -> fail(LockFailures.busy(this.keys, elapsed(), this.context)));
+				() -> fail(LockFailures.busyHere(this.keys, elapsed(), this.context)));
 	}
 
 	// only the first caller asks the masters, so it alone knows of a holder or an outage
 	private Optional<Round> lostRoundAhead() {
 		return this.keys.stream()
-			.flatMap((key) -> this.context.callers().first(key).map((first) -> first.lastLost).stream())
+			.flatMap((key) -> this.context.callers().first(key).map((first) -> first.lossToReport).stream())
 			.distinct()
 			.filter((lost) -> lost.lossAppliesTo(this.keys))
 			.findFirst();
@@ -235,7 +235,7 @@ final class Acquisition implements CallerQueues.Caller {
 		if (this.doneWaiting) {
 			return;
 		}
-		this.lastLost = (verdict != Verdict.WON) ? decided : null;
+		this.lossToReport = (verdict != Verdict.WON) ? decided : null;
 		Duration timeLeft = timeLeft();
 		if (verdict == Verdict.WON) {
 			this.quorum.acquisitionLogger().succeeded();
@@ -276,11 +276,8 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	private void giveUp(Round lost) {
-		Verdict verdict = lost.verdict().join();
-		String tried = "after " + elapsed().toMillis() + " ms and " + this.rounds + " round"
-				+ ((this.rounds == 1) ? "" : "s");
-		RedLockException failure = lost.replies().failure(verdict, this.keys, this.lease, tried);
-		if (verdict.isWithoutQuorum()) {
+		RedLockException failure = LockFailures.gaveUp(this.keys, lost, elapsed(), this.rounds, this.quorum);
+		if (lost.verdict().join().isWithoutQuorum()) {
 			this.quorum.acquisitionLogger().failed("acquisition", String.valueOf(failure.getMessage()));
 		}
 		fail(failure);
@@ -351,7 +348,8 @@ final class Acquisition implements CallerQueues.Caller {
 	 */
 	void leave() {
 		for (Acquisition next : this.context.callers().leave(this)) {
-			next.lastLost = this.lastLost;
+			// until its own first round is decided
+			next.lossToReport = this.lossToReport;
 			next.orFail(next::becameFirst);
 		}
 	}

@@ -19,18 +19,20 @@ package io.github.redlock.quorum;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 
 import io.github.redlock.Lease;
 import io.github.redlock.LeaseLostException;
 import io.github.redlock.LockBusyException;
 import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.RedLockException;
+import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.round.Quorum;
+import io.github.redlock.quorum.round.Round;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the exceptions whose reason lies in this process. {@code Replies} creates those
- * that report the replies of the masters.
+ * Creates the exceptions that tell a caller why it does not have a lock.
  */
 final class LockFailures {
 
@@ -42,7 +44,54 @@ final class LockFailures {
 				"The lock on " + keys + " can no longer be acquired: the application is shutting down", keys, null);
 	}
 
-	static LockBusyException busy(List<String> keys, Duration waited, AcquisitionContext context) {
+	/**
+	 * Report a lost round, which may be that of another caller for the same keys.
+	 * @param rounds how many rounds this caller has had itself
+	 */
+	static RedLockException gaveUp(List<String> keys, Round lost, Duration waited, int rounds, Quorum quorum) {
+		String tried = "after " + waited.toMillis() + " ms and " + rounds + ((rounds == 1) ? " round" : " rounds");
+		return lost.verdict().join().isContended() ? busyElsewhere(keys, lost, tried)
+				: unavailable(keys, lost, tried, quorum);
+	}
+
+	private static LockBusyException busyElsewhere(List<String> keys, Round lost, String tried) {
+		Busy holder = lost.holder();
+		if (holder != null) {
+			String message = "The lock on %s is %s; other instances waiting: %d; gave up %s".formatted(keys, holder,
+					holder.queue().others(), tried);
+			return new LockBusyException(message, keys, holder.instance(), holder.remaining(), holder.queue().others());
+		}
+		return new LockBusyException(
+				"The lock on " + keys + " is still held or reserved elsewhere " + tried
+						+ describe(lost.replies().answers("granted")),
+				keys, null, null, (int) lost.replies().max((reply) -> reply.queue().others()));
+	}
+
+	private static QuorumUnavailableException unavailable(List<String> keys, Round lost, String tried, Quorum quorum) {
+		String required = quorum.majority() + " of " + quorum.size();
+		String reason = switch (lost.verdict().join()) {
+			case TOO_LATE -> "The lock on " + keys + " was granted too late: the lease of " + lost.request().lease()
+					+ " had almost expired";
+			case UNCONFIRMED -> "The fencing token for the lock on " + keys + " was not confirmed: " + required
+					+ " masters must confirm it";
+			case CLOCKS_DIFFER -> "The clocks of the masters differ by " + quorum.clockDifference().toMillis()
+					+ " ms, so there is no fencing token for the lock on " + keys;
+			default -> "No quorum for the lock on " + keys + ": " + required + " masters must grant it";
+		};
+		Map<String, String> answers = lost.replies().answers("granted");
+		return new QuorumUnavailableException(reason + "; gave up " + tried + describe(answers), keys, answers);
+	}
+
+	private static String describe(Map<String, String> answers) {
+		StringJoiner text = new StringJoiner("; ", " (", ")");
+		answers.forEach((master, answer) -> text.add(master + ": " + answer));
+		return text.toString();
+	}
+
+	/**
+	 * Report that other callers of this process are still ahead.
+	 */
+	static LockBusyException busyHere(List<String> keys, Duration waited, AcquisitionContext context) {
 		Duration remaining = context.remainingOfLeaseOn(keys);
 		if (remaining != null) {
 			return new LockBusyException(

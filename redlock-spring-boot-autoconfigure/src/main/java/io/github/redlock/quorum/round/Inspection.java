@@ -68,7 +68,7 @@ public final class Inspection {
 		this.latest.add(all);
 		return all.thenApply((replies) -> {
 			if (replies.granted() + replies.count(Busy.class::isInstance) >= this.quorum.majority()) {
-				return replies.isWon() ? null : replies.typicalOfLikelyHolder();
+				return replies.isWon() ? null : replies.holderOnAtLeast(1);
 			}
 			Map<String, String> answers = replies.answers("free");
 			throw new QuorumUnavailableException(

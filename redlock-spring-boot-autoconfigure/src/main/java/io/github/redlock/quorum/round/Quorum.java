@@ -123,7 +123,7 @@ public record Quorum(List<Master> masters, int majority, QuorumSettings settings
 	 * Return by how much the clocks of the masters differ.
 	 * @return the difference between the first and the last one, of those that are known
 	 */
-	Duration clockDifference() {
+	public Duration clockDifference() {
 		List<Long> times = times(this.clocks.nanoTime());
 		return times.isEmpty() ? Duration.ZERO
 				: Duration.of(times.get(times.size() - 1) - times.get(0), ChronoUnit.MICROS);

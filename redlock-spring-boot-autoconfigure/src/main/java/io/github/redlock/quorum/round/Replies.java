@@ -25,13 +25,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.StringJoiner;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
-import io.github.redlock.LockBusyException;
-import io.github.redlock.QuorumUnavailableException;
-import io.github.redlock.RedLockException;
 import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.master.AcquireReply.ClockSet;
@@ -140,10 +137,10 @@ public final class Replies {
 		if (!refused || !isMajority(votes() + missing())) {
 			return Verdict.NO_QUORUM;
 		}
-		Busy holder = likelyHolder();
-		// the masters that have not voted may have granted the lock to that holder, too
+		int held = heldByOneOwner();
+		// the masters that have not voted may have granted the lock to that owner, too
 		int notVoted = this.quorum.size() - votes();
-		if (holder != null && isMajority(heldBy(holder) + notVoted)) {
+		if (held > 0 && isMajority(held + notVoted)) {
 			return Verdict.BUSY;
 		}
 		return (count(Reserved.class::isInstance) > 0) ? Verdict.RESERVED : Verdict.SPLIT;
@@ -154,14 +151,14 @@ public final class Replies {
 	 * hold it on a majority. The next round may then win.
 	 */
 	public boolean isPartlyGranted() {
-		return holder() == null && granted() > 0;
+		return granted() > 0 && !isMajority(heldByOneOwner());
 	}
 
 	/**
 	 * Return whether a missing reply can still make {@link #isPartlyGranted()} true.
 	 */
 	public boolean mayBePartlyGranted() {
-		return holder() == null && granted() == 0 && missing() > 0;
+		return granted() == 0 && missing() > 0 && !isMajority(heldByOneOwner());
 	}
 
 	/**
@@ -175,58 +172,31 @@ public final class Replies {
 	 * Return whether a client that does not queue on the masters holds the lock.
 	 */
 	public boolean hasForeignHolder() {
-		return foreignHolders() > 0;
-	}
-
-	private int foreignHolders() {
-		return count((reply) -> reply instanceof Busy busy && busy.isForeign());
+		return count((reply) -> reply instanceof Busy busy && busy.isForeign()) > 0;
 	}
 
 	/**
-	 * Return the holder for messages. Redisson's Redlock has another owner on each
-	 * master, so a majority of any foreign holders suffices.
+	 * Return the largest number of masters on which one other owner holds the lock.
 	 */
-	@Nullable Busy holderToReport() {
-		return isMajority(foreignHolders()) ? likelyHolder() : holder();
+	private int heldByOneOwner() {
+		return (int) max((reply) -> (reply instanceof Busy busy)
+				? count((other) -> other instanceof Busy same && same.owner().equals(busy.owner())) : 0);
 	}
 
 	/**
-	 * Return who holds the lock, or {@code null} unless a majority agrees on that.
+	 * Describe the holder that most masters name. Foreign holders count as one, since
+	 * Redisson's Redlock has another owner on each master.
+	 * @return the reply with its median token, since a single master may have missed it
+	 * or stored a later one; {@code null} if too few masters name the same holder
 	 */
-	private @Nullable Busy holder() {
-		Busy holder = likelyHolder();
-		return (holder != null && isMajority(heldBy(holder))) ? holder : null;
-	}
-
-	/**
-	 * Return who holds the lock on most masters, or {@code null} if nobody does.
-	 */
-	private @Nullable Busy likelyHolder() {
-		Busy holder = null;
-		for (AcquireReply reply : this.replies) {
-			if (reply instanceof Busy busy && (holder == null || heldBy(busy) > heldBy(holder))) {
-				holder = busy;
-			}
-		}
-		return holder;
-	}
-
-	/**
-	 * Return the reply with the median token, of those that name the likely holder. One
-	 * master may have missed its token, or stored a later one for a lost round.
-	 */
-	@Nullable Busy typicalOfLikelyHolder() {
-		Busy holder = likelyHolder();
-		List<Busy> same = Arrays.stream(this.replies)
-			.filter((reply) -> holder != null && reply instanceof Busy busy && busy.owner().equals(holder.owner()))
+	@Nullable Busy holderOnAtLeast(int masters) {
+		Map<String, List<Busy>> byHolder = Arrays.stream(this.replies)
+			.filter(Busy.class::isInstance)
 			.map(Busy.class::cast)
 			.sorted(Comparator.comparingLong(Busy::token))
-			.toList();
-		return same.isEmpty() ? null : same.get((same.size() - 1) / 2);
-	}
-
-	private int heldBy(Busy holder) {
-		return count((reply) -> reply instanceof Busy busy && busy.owner().equals(holder.owner()));
+			.collect(Collectors.groupingBy((busy) -> busy.isForeign() ? "foreign" : busy.owner()));
+		List<Busy> most = byHolder.values().stream().max(Comparator.comparingInt(List::size)).orElse(List.of());
+		return (most.size() >= masters) ? most.get((most.size() - 1) / 2) : null;
 	}
 
 	/**
@@ -254,45 +224,13 @@ public final class Replies {
 	 * Return the replies as text, by the masters' names.
 	 * @param granted the text for a grant
 	 */
-	Map<String, String> answers(String granted) {
+	public Map<String, String> answers(String granted) {
 		Map<String, String> answers = new LinkedHashMap<>();
 		for (Master master : this.quorum.masters()) {
 			answers.put(master.name(), (of(master) instanceof Granted) ? granted
 					: Objects.toString(of(master), "no answer needed: the other masters had already decided"));
 		}
 		return answers;
-	}
-
-	/**
-	 * Create the exception that reports an unsuccessful acquisition to the caller.
-	 * @param verdict the verdict of the last round
-	 * @param tried the time spent and the number of rounds, as text
-	 */
-	public RedLockException failure(Verdict verdict, List<String> keys, Duration lease, String tried) {
-		Busy holder = holderToReport();
-		if (verdict.isContended() && holder != null) {
-			String message = "The lock on %s is %s; other instances waiting: %d; gave up %s".formatted(keys, holder,
-					holder.queue().others(), tried);
-			return new LockBusyException(message, keys, holder.instance(), holder.remaining(), holder.queue().others());
-		}
-		Map<String, String> answers = answers("granted");
-		StringJoiner text = new StringJoiner("; ", " (", ")");
-		answers.forEach((master, answer) -> text.add(master + ": " + answer));
-		if (verdict.isContended()) {
-			return new LockBusyException("The lock on " + keys + " is still held or reserved elsewhere " + tried + text,
-					keys, null, null, (int) max((reply) -> reply.queue().others()));
-		}
-		String required = this.quorum.majority() + " of " + this.quorum.size();
-		String reason = switch (verdict) {
-			case TOO_LATE ->
-				"The lock on " + keys + " was granted too late: the lease of " + lease + " had almost expired";
-			case UNCONFIRMED -> "The fencing token for the lock on " + keys + " was not confirmed: " + required
-					+ " masters must confirm it";
-			case CLOCKS_DIFFER -> "The clocks of the masters differ by " + this.quorum.clockDifference().toMillis()
-					+ " ms, so there is no fencing token for the lock on " + keys;
-			default -> "No quorum for the lock on " + keys + ": " + required + " masters must grant it";
-		};
-		return new QuorumUnavailableException(reason + "; gave up " + tried + text, keys, answers);
 	}
 
 }

@@ -219,10 +219,10 @@ public final class Round {
 	}
 
 	/**
-	 * Return the holder to which this round was lost, or {@code null} if none is known.
+	 * Return the holder to which this round was lost, if a majority names it.
 	 */
 	public @Nullable Busy holder() {
-		return this.verdict.join().isContended() ? this.replies.holderToReport() : null;
+		return this.verdict.join().isContended() ? this.replies.holderOnAtLeast(this.quorum.majority()) : null;
 	}
 
 	/**

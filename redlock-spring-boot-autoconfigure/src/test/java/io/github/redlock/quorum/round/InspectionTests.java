@@ -66,6 +66,15 @@ class InspectionTests {
 		assertThat(inspect(heldWith(1000), answering(HELD), answering(FREE))).isCompletedWithValue(HELD);
 	}
 
+	@Test
+	void reportsARedissonRedLockRatherThanAContenderThatHasAMinority() {
+		Busy first = new Busy(HELD.remaining(), 0, "a:1", QueueState.NONE, "the Redisson client a:1", true);
+		Busy second = new Busy(HELD.remaining(), 0, "b:1", QueueState.NONE, "the Redisson client b:1", true);
+		Busy third = new Busy(HELD.remaining(), 0, "c:1", QueueState.NONE, "the Redisson client c:1", true);
+		assertThat(inspect(answering(HELD), answering(HELD), answering(first), answering(second), answering(third)))
+			.isCompletedWithValueMatching(Busy::isForeign);
+	}
+
 	private static RecordingMaster heldWith(long token) {
 		return answering(new Busy(HELD.remaining(), token, HELD.owner(), QueueState.NONE, null, false));
 	}

@@ -21,10 +21,15 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.github.redlock.Lease;
+import io.github.redlock.quorum.LockOptions;
+import io.github.redlock.quorum.QuorumLocks;
 import io.github.redlock.quorum.QuorumObserver;
 import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.Busy;
@@ -301,10 +306,24 @@ class RoundTests implements Clocks {
 		Round first = new Round(quorum, REQUEST, quorum.clocks().now(), 0, SETTINGS.retryMinDelay());
 		assertThat(this.loop.submit(first::begin)).isCompletedWithValue(Verdict.CLOCKS_DIFFER);
 		masters.forEach((master) -> assertThat(master.calls).anyMatch((call) -> call.startsWith("release")));
-		assertThat(first.replies().failure(Verdict.CLOCKS_DIFFER, REQUEST.keys(), REQUEST.lease(), "at once"))
-			.hasMessageMatching("The clocks of the masters differ by (30999|3[12]\\d{3}|6[12]\\d{3}) ms, .*");
 		assertThat(this.loop.submit(new Inspection(quorum)::statuses).join()).map(MasterStatus::condition)
 			.containsOnly(Condition.FAILING);
+	}
+
+	@Test
+	void reportsToTheCallerThatTheClocksDiffer() {
+		List<RecordingMaster> masters = List.of(granting(), granting(), granting());
+		masters.get(0).millisAhead = 31_000;
+		masters.get(1).millisAhead = -31_000;
+		QuorumLocks locks = new QuorumLocks(masters.stream().map(RecordingMaster::node).toList(), SETTINGS,
+				Clocks.system(), this.loop, new Random(1), Runnable::run, List.of(), QuorumObserver.NONE);
+		CompletableFuture<Lease> lease = locks.acquireAsync(REQUEST.keys(),
+				new LockOptions(REQUEST.lease(), Duration.ZERO));
+		IntStream.range(0, 5).forEach((round) -> runScheduled());
+		assertThat(lease).failsWithin(Duration.ZERO)
+			.withThrowableThat()
+			.havingCause()
+			.withMessageMatching("The clocks of the masters differ by (30999|3[12]\\d{3}|6[12]\\d{3}) ms, .*");
 	}
 
 	@Test
