@@ -50,6 +50,8 @@ class AccessControlTests {
 
 	private static final String PASSWORD = "s3c@r%t";
 
+	private static final Duration LONG = Duration.ofSeconds(20);
+
 	@Test
 	void documentedRuleGrantsExactlyTheRequiredPermissions() throws Exception {
 		String rule = rule();
@@ -95,16 +97,29 @@ class AccessControlTests {
 
 	@Test
 	void documentedRuleForClustersSuffices() throws IOException {
-		String additional = Files.readString(DOCUMENT).replaceAll("(?s).*- a cluster: add `([^`]+)`.*", "$1");
-		try (RedisCluster cluster = new RedisCluster(rule() + " " + additional);
-				ConfigurableApplicationContext instance = new SpringApplicationBuilder(RedLockAutoConfiguration.class)
-					.web(WebApplicationType.NONE)
-					.properties("redlock.nodes[0].cluster.nodes=" + cluster.endpoint(),
-							"redlock.nodes[0].username=redlock", "redlock.nodes[0].password=" + PASSWORD)
-					.run()) {
-			RedLockClient redLock = instance.getBean(RedLockClient.class);
-			Lease lease = redLock.lock("a").waitFor(Duration.ofSeconds(20)).acquire();
-			CompletableFuture<Lease> next = redLock.lock("a").acquireAsync();
+		try (RedisCluster cluster = new RedisCluster(ruleFor("a cluster"))) {
+			handOver("redlock.nodes[0].cluster.nodes=" + cluster.endpoint());
+		}
+	}
+
+	@Test
+	void documentedRuleForSentinelGroupsAndReplicatedEndpointsSuffices() throws IOException {
+		String[] command = ruleFor("`replicated: true`").replaceFirst("user", "ACL SETUSER").split(" ");
+		try (RedisGroup group = new RedisGroup(1)) {
+			MasterProbe.of(group.server(0)).command(command);
+			MasterProbe.of(group.server(1)).command(command);
+			handOver("redlock.nodes[0].sentinel.master=" + RedisGroup.NAME,
+					"redlock.nodes[0].sentinel.nodes=" + group.sentinelNodes());
+			handOver("redlock.nodes[0].address=" + group.server(0).address(), "redlock.nodes[0].replicated=true");
+		}
+	}
+
+	private static void handOver(String... node) {
+		try (ConfigurableApplicationContext one = run(node); ConfigurableApplicationContext other = run(node)) {
+			Lease lease = one.getBean(RedLockClient.class).lock("a").waitFor(LONG).acquire();
+			RedLockClient contender = other.getBean(RedLockClient.class);
+			CompletableFuture<Lease> next = contender.lock("a").waitFor(LONG).acquireAsync();
+			await().until(() -> contender.inspect("a").orElseThrow().waiting() == 1);
 			lease.renew();
 			lease.close();
 			next.join().close();
@@ -112,7 +127,7 @@ class AccessControlTests {
 	}
 
 	private static void awaitAllMasters(ConfigurableApplicationContext application) {
-		await().atMost(Duration.ofSeconds(20))
+		await().atMost(LONG)
 			.until(() -> application.getBean(QuorumLocks.class)
 				.checkMasters()
 				.join()
@@ -129,10 +144,22 @@ class AccessControlTests {
 		return rules.get(0).replace(">PASSWORD", ">" + PASSWORD);
 	}
 
+	private static String ruleFor(String topology) throws IOException {
+		return rule() + " " + Files.readString(DOCUMENT).replaceAll("(?s).*" + topology + ": add `([^`]+)`.*", "$1");
+	}
+
 	// up to Redis 6.2, subcommands are counted with their command
 	private static long calls(RedisMaster master, String command) {
 		MasterProbe probe = MasterProbe.of(master);
 		return Math.max(probe.calls(command), probe.calls(command.replaceFirst("\\|.*", "")));
+	}
+
+	private static ConfigurableApplicationContext run(String[] node) {
+		return new SpringApplicationBuilder(RedLockAutoConfiguration.class).web(WebApplicationType.NONE)
+			.properties("redlock.nodes[0].username=redlock", "redlock.nodes[0].password=" + PASSWORD,
+					"redlock.recovery.quarantine=300ms", "redlock.node-timeout=1s")
+			.properties(node)
+			.run();
 	}
 
 	private static ConfigurableApplicationContext run(RedisMasters masters) {
