@@ -193,7 +193,8 @@ public final class LockTable {
 			.stream()
 			.filter((lock) -> lock.getValue().end > now && lock.getKey().startsWith(prefix))
 			.map((lock) -> new LockScan.Lock(lock.getKey().substring(prefix.length()), lock.getValue().instance,
-					micros(lock.getValue().end - now), token(List.of(lock.getKey())), waiting(lock.getKey()).size()))
+					micros(lock.getValue().end - now), token(List.of(lock.getKey())), waiting(lock.getKey()).size(),
+					false))
 			.toList();
 	}
 

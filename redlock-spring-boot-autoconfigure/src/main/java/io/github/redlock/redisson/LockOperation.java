@@ -145,26 +145,21 @@ record LockOperation<R>(String name, LockRequest request, long[] arguments, bool
 	}
 
 	// versions of this library without the queue store no name
-	private static boolean isForeign(String holder, String stored) {
-		return !OWNER.matcher(holder).matches() || stored.indexOf(' ') < 0;
-	}
-
-	private static @Nullable String instance(String holder, String stored) {
-		if (OWNER.matcher(holder).matches()) {
-			return instanceOf(stored);
-		}
-		return (holder.indexOf(':') >= 0) ? "the Redisson client " + KeyRules.printable(holder) : null;
+	static boolean isForeign(String owner, String stored) {
+		return !OWNER.matcher(owner).matches() || stored.indexOf(' ') < 0;
 	}
 
 	/**
 	 * Return the name of the instance that holds a lock.
+	 * @param owner the owner of the lock
 	 * @param stored the value of the lock: its lease, and the name
 	 * @return the name, or {@code null} if it is unknown
 	 */
-	static @Nullable String instanceOf(String stored) {
-		// earlier versions of this library store only a number
-		int end = stored.indexOf(' ');
-		return (end >= 0) ? KeyRules.printable(stored.substring(end + 1)) : null;
+	static @Nullable String instance(String owner, String stored) {
+		if (!isForeign(owner, stored)) {
+			return KeyRules.printable(stored.substring(stored.indexOf(' ') + 1));
+		}
+		return (owner.indexOf(':') >= 0) ? "the Redisson client " + KeyRules.printable(owner) : null;
 	}
 
 	private static @Nullable Duration remaining(String[] parts) {

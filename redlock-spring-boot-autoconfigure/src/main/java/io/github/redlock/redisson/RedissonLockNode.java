@@ -53,7 +53,7 @@ final class RedissonLockNode implements LockNode {
 
 	private static final String NO_OWNER = "";
 
-	private static final int FIELDS_OF_LOCK = 5;
+	private static final int FIELDS_OF_LOCK = 6;
 
 	/** No application can use this lock, since the name of a lock is never empty. */
 	static final String REHEARSAL = "";
@@ -222,10 +222,12 @@ final class RedissonLockNode implements LockNode {
 	}
 
 	private static LockScan.Lock lock(List<String> fields, String prefix) {
-		long remaining = Long.parseLong(fields.get(2));
-		return new LockScan.Lock(fields.get(0).substring(prefix.length()), LockOperation.instanceOf(fields.get(1)),
-				(remaining >= 0) ? Duration.ofMillis(remaining) : null, Long.parseLong(fields.get(3)),
-				Integer.parseInt(fields.get(4)));
+		String owner = fields.get(1);
+		String stored = fields.get(2);
+		long remaining = Long.parseLong(fields.get(3));
+		return new LockScan.Lock(fields.get(0).substring(prefix.length()), LockOperation.instance(owner, stored),
+				(remaining >= 0) ? Duration.ofMillis(remaining) : null, Long.parseLong(fields.get(4)),
+				Integer.parseInt(fields.get(5)), LockOperation.isForeign(owner, stored));
 	}
 
 	@Override

@@ -190,7 +190,7 @@ class ConsoleState {
 			Long remaining = (this.lock.remaining() != null)
 					? this.lock.remaining().toMillis() - TimeUnit.NANOSECONDS.toMillis(now - this.at) : null;
 			return new Lock(this.lock.key(), this.lock.instance(), remaining, this.lock.token(), this.lock.waiting(),
-					this.lock.instance() != null);
+					!this.lock.isForeign());
 		}
 
 	}

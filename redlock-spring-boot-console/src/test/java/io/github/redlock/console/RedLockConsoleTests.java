@@ -132,6 +132,20 @@ class RedLockConsoleTests {
 	}
 
 	@Test
+	void namesARedissonClientButNotOtherData() throws Exception {
+		try (RedisMasters shared = RedisMasters.start(1)) {
+			start(EXPOSED, "redlock.nodes=" + shared.nodes(), "redlock.node-timeout=1s");
+			create(shared.get(0), "HSET lock:a 4f1c:17 1");
+			create(shared.get(0), "HSET lock:b customer \"Ada Lovelace\"");
+			String state = get("actuator/redlockconsole/state").body();
+			assertThat(JsonPath.<List<String>>read(state, "$.locks[*].instance"))
+				.containsExactly("the Redisson client 4f1c:17");
+			assertThat(JsonPath.<List<Boolean>>read(state, "$.locks[*].dated")).containsExactly(false, false);
+			this.context.close();
+		}
+	}
+
+	@Test
 	void queriesTheMastersAtMostEveryTwoSeconds() throws Exception {
 		start(EXPOSED, "redlock.node-timeout=1s");
 		ConsoleState state = new ConsoleState(this.context.getBean(QuorumLocks.class),
@@ -153,7 +167,7 @@ class RedLockConsoleTests {
 		try (RedisMasters full = RedisMasters.start(3)) {
 			start(EXPOSED, "redlock.nodes=" + full.nodes(), "redlock.node-timeout=1s");
 			for (RedisMaster master : full) {
-				addKeys(master);
+				create(master, "EVAL \"for i = 1, 30000 do redis.call('set', 'other:' .. i, 1) end return 1\" 0");
 			}
 			ConsoleState state = new ConsoleState(this.context.getBean(QuorumLocks.class),
 					this.context.getBean(Masters.class), this.context.getBean(RedLockClient.class), new Timeline());
@@ -167,11 +181,9 @@ class RedLockConsoleTests {
 		}
 	}
 
-	private static void addKeys(RedisMaster master) throws IOException {
+	private static void create(RedisMaster master, String command) throws IOException {
 		try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), master.port())) {
-			socket.getOutputStream()
-				.write("EVAL \"for i = 1, 30000 do redis.call('set', 'other:' .. i, 1) end return 1\" 0\r\n"
-					.getBytes(StandardCharsets.US_ASCII));
+			socket.getOutputStream().write((command + "\r\n").getBytes(StandardCharsets.US_ASCII));
 			assertThat(socket.getInputStream().readNBytes(4)).isEqualTo(":1\r\n".getBytes(StandardCharsets.US_ASCII));
 		}
 	}

@@ -42,8 +42,10 @@ public record LockScan(String cursor, List<Lock> locks) {
 	 * {@code null} if it never expires
 	 * @param token the largest fencing token that was issued for the key
 	 * @param waiting the number of instances that wait for it
+	 * @param isForeign whether another kind of client holds it, which receives no token
 	 */
-	public record Lock(String key, @Nullable String instance, @Nullable Duration remaining, long token, int waiting) {
+	public record Lock(String key, @Nullable String instance, @Nullable Duration remaining, long token, int waiting,
+			boolean isForeign) {
 
 	}
 
