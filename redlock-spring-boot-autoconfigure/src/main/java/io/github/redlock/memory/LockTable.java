@@ -166,7 +166,8 @@ public final class LockTable {
 	}
 
 	public boolean breakLock(String key) {
-		boolean held = (this.locks.remove(key) != null);
+		boolean held = isHeld(key);
+		this.locks.remove(key);
 		if (held) {
 			announce(key, true, null);
 		}
@@ -329,12 +330,19 @@ public final class LockTable {
 		}
 	}
 
-	// so that unused keys do not accumulate
+	// so that expired entries do not accumulate
 	private void sweepIfGrown() {
-		if (this.tokens.size() >= this.sweepAt) {
+		if (size() >= this.sweepAt) {
 			removeExpired();
-			this.sweepAt = Math.max(SMALLEST_SWEEP, 2 * this.tokens.size());
+			this.sweepAt = Math.max(SMALLEST_SWEEP, 2 * size());
 		}
+	}
+
+	/**
+	 * Return the number of tokens and tombstones, which outlast their locks.
+	 */
+	int size() {
+		return this.tokens.size() + this.tombstones.size();
 	}
 
 	/**

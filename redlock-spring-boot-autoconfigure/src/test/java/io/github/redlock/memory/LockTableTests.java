@@ -264,6 +264,22 @@ class LockTableTests {
 	}
 
 	@Test
+	void findsNoLockToBreakOnceItHasExpired() {
+		ask("holder", 1);
+		this.micros += TimeUnit.MICROSECONDS.convert(LEASE);
+		assertThat(this.table.breakLock("key")).isFalse();
+	}
+
+	@Test
+	void forgetsExpiredTombstonesOfASingleKey() {
+		for (int i = 0; i < 5000; i++) {
+			this.table.release(ask("owner" + i, 0), LockNode.ALWAYS_TOMBSTONE, false);
+			this.micros += TimeUnit.MICROSECONDS.convert(LEASE);
+		}
+		assertThat(this.table.size()).isLessThan(2000);
+	}
+
+	@Test
 	void scriptRemovesAProcessThatHasStoppedAskingAndLeavesNoQueueBehind() {
 		try (RedisMasters redis = RedisMasters.start(1); RedissonMasters scripts = scripts(redis.get(0))) {
 			LockNode master = scripts.nodes().get(0);
