@@ -186,6 +186,7 @@ final class Acquisition implements CallerQueues.Caller {
 
 	// polls wait behind other rounds, or thousands of old waiters would starve new ones
 	private void awaitLimiter() {
+		this.waitTimeout.cancel();
 		long since = this.retries.isPolling() ? this.quorum.clocks().nanoTime() : this.start;
 		this.waitTimeout = this.quorum.limiter()
 			.begin(since, this::beginRound, Durations.max(timeLeft(), this.quorum.callTimeout()),
@@ -203,13 +204,11 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	private CompletionStage<Verdict> beginRound() {
-		if (!this.doneWaiting) {
-			orFail(() -> {
-				this.retries.resetAnnouncements();
-				Round next = nextRound();
-				next.begin().thenAccept((verdict) -> orFail(() -> roundDecided(next, verdict)));
-			});
-		}
+		orFail(() -> {
+			this.retries.roundBegins();
+			Round next = nextRound();
+			next.begin().thenAccept((verdict) -> orFail(() -> roundDecided(next, verdict)));
+		});
 		return (this.round != null && !this.doneWaiting) ? this.round.verdict()
 				: CompletableFuture.completedStage(Verdict.ABANDONED);
 	}

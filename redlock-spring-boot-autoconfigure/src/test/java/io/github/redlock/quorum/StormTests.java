@@ -105,6 +105,26 @@ class StormTests {
 	}
 
 	@Test
+	void waiterClaimsAnnouncedLockEvenIfItsPollIsBehindThousandsOfOthers() {
+		QuorumLocks holder = this.world.process();
+		QuorumLocks locks = this.world.process();
+		List<Lease> held = IntStream.range(0, 20)
+			.mapToObj((i) -> holder.acquireAsync(List.of("wanted:" + i), ONCE).join())
+			.toList();
+		List<CompletableFuture<Lease>> waiters = held.stream()
+			.map((lease) -> locks.acquireAsync(lease.keys(), ONCE.withWaitFor(Duration.ofMinutes(1))))
+			.toList();
+		waitForHeldKeys(locks, Duration.ofMinutes(1));
+		this.world.run(Duration.ofSeconds(3));
+		// together, the releases meet all phases of the polls
+		for (int i = 0; i < held.size(); i++) {
+			held.get(i).closeAsync();
+			this.world.run(Duration.ofMillis(150));
+			assertThat(waiters.get(i)).as("waiter %d", i).isCompleted();
+		}
+	}
+
+	@Test
 	void waitersThatGiveUpTogetherLearnThatTheirLocksAreBusy() {
 		List<CompletableFuture<Lease>> waiters = waitForHeldKeys(this.world.process(), Duration.ofSeconds(5));
 		this.world.run(Duration.ofSeconds(6));

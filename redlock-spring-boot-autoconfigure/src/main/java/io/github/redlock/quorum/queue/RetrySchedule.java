@@ -58,7 +58,7 @@ public final class RetrySchedule {
 	/** The longest pause that the announcements since then allow. */
 	private Duration longestPause = POLL_INTERVAL;
 
-	/** Whether announcements can end the current pause. */
+	/** Whether announcements can end the current pause, or the wait of a poll. */
 	private boolean awaitingTurn;
 
 	private Timer.Cancellable foreignReleases = Timer.Cancellable.NONE;
@@ -75,8 +75,8 @@ public final class RetrySchedule {
 
 	/**
 	 * Create a schedule.
-	 * @param onRoundDue begins a round, which is followed by {@link #retry} or
-	 * {@link #end()}
+	 * @param onRoundDue leads to {@link #roundBegins()}, and then to {@link #retry} or
+	 * {@link #end()}. It runs again if a poll has not begun when this process is next.
 	 */
 	public RetrySchedule(Quorum quorum, Announcements announcements, RandomGenerator random, List<String> keys,
 			Runnable onRoundDue) {
@@ -99,7 +99,8 @@ public final class RetrySchedule {
 	/**
 	 * Forget the earlier announcements, because the masters are about to be asked.
 	 */
-	public void resetAnnouncements() {
+	public void roundBegins() {
+		this.awaitingTurn = false;
 		this.ready.clear();
 		this.longestPause = POLL_INTERVAL;
 	}
@@ -186,7 +187,7 @@ public final class RetrySchedule {
 	}
 
 	private void roundIsDue() {
-		this.awaitingTurn = false;
+		this.awaitingTurn &= this.polling;
 		this.onRoundDue.run();
 	}
 

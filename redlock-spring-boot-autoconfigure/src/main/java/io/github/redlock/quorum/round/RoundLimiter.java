@@ -20,7 +20,9 @@ import java.time.Duration;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 import io.github.redlock.quorum.time.Clocks;
@@ -75,7 +77,7 @@ public final class RoundLimiter {
 	 * @param timeout how long the round may wait
 	 * @param onTimeout runs if the round has not begun by then; it should cancel the
 	 * round
-	 * @return a handle to cancel the round and its timeout while it waits
+	 * @return a handle to cancel the round and its timeout until it begins
 	 */
 	public Timer.Cancellable begin(long since, Supplier<CompletionStage<Verdict>> round, Duration timeout,
 			Runnable onTimeout) {
@@ -84,10 +86,13 @@ public final class RoundLimiter {
 			run(round);
 			return Timer.Cancellable.NONE;
 		}
-		WaitingRound next = new WaitingRound(since, this.nextId++, round,
+		AtomicBoolean cancelled = new AtomicBoolean();
+		WaitingRound next = new WaitingRound(since, this.nextId++,
+				() -> cancelled.get() ? CompletableFuture.completedStage(Verdict.ABANDONED) : round.get(),
 				this.loop.scheduleForCaller(onTimeout, timeout));
 		this.waiting.add(next);
 		return () -> {
+			cancelled.set(true);
 			next.timeout.cancel();
 			this.waiting.remove(next);
 		};

@@ -84,12 +84,12 @@ class WaitingBetweenRoundsTests implements Clocks {
 		assertThat(this.asked).isZero();
 		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT);
 		beginRound(waiting);
-		waiting.resetAnnouncements();
+		waiting.roundBegins();
 		announce(1, 0);
 		waiting.awaitTurn(LONG, List.of(), false);
 		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT);
 		beginRound(waiting);
-		waiting.resetAnnouncements();
+		waiting.roundBegins();
 		waiting.awaitTurn(LONG, List.of(), false);
 		assertThat(lastPause()).isEqualTo(LONG);
 	}
@@ -98,7 +98,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 	void onlyReleasesOnAMajorityEndTheWaitForAForeignHolder() {
 		RetrySchedule waiting = refused();
 		beginRound(waiting);
-		waiting.resetAnnouncements();
+		waiting.roundBegins();
 		waiting.awaitTurn(LONG, List.of(), true);
 		int pauses = this.pauses.size();
 		release(1);
@@ -120,7 +120,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 	void leavesTimeToTheProcessAheadEvenIfARoundWasInProgress() {
 		RetrySchedule waiting = refused();
 		beginRound(waiting);
-		waiting.resetAnnouncements();
+		waiting.roundBegins();
 		announceAll(1);
 		waiting.awaitTurn(LONG, List.of(), false);
 		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT.multipliedBy(2));
@@ -147,7 +147,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 	void asksAgainAtOnceIfTheLockWasReleasedDuringTheRound() {
 		RetrySchedule waiting = refused();
 		beginRound(waiting);
-		waiting.resetAnnouncements();
+		waiting.roundBegins();
 		announceAll(0);
 		assertThat(this.asked).isZero();
 		waiting.awaitTurn(LONG, List.of(), false);
@@ -159,7 +159,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 		RetrySchedule waiting = refused();
 		beginRound(waiting);
 		announceAll(0);
-		waiting.resetAnnouncements();
+		waiting.roundBegins();
 		waiting.awaitTurn(LONG, List.of(), false);
 		assertThat(this.asked).isZero();
 	}
@@ -168,7 +168,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 	void countsTheMastersThatHaveGrantedTheLockItself() {
 		RetrySchedule waiting = refused();
 		beginRound(waiting);
-		waiting.resetAnnouncements();
+		waiting.roundBegins();
 		waiting.awaitTurn(LONG, this.quorum.masters().subList(0, 1), false);
 		assertThat(this.asked).isZero();
 		announce(2, 0);
@@ -179,7 +179,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 	void announcementsDoNotEndABackOff() {
 		RetrySchedule waiting = refused();
 		beginRound(waiting);
-		waiting.resetAnnouncements();
+		waiting.roundBegins();
 		announceAll(0);
 		waiting.backOff(LONG);
 		announceAll(0);
@@ -191,7 +191,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 		refused().end();
 		RetrySchedule next = schedule();
 		beginRound(next);
-		next.resetAnnouncements();
+		next.roundBegins();
 		announceAll(0);
 		next.awaitTurn(LONG, List.of(), false);
 		assertThat(this.asked).isOne();
@@ -278,7 +278,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 	private RetrySchedule waiting() {
 		RetrySchedule waiting = schedule();
 		beginRound(waiting);
-		waiting.resetAnnouncements();
+		waiting.roundBegins();
 		waiting.awaitTurn(LONG, List.of(), false);
 		return waiting;
 	}
@@ -291,7 +291,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 		RetrySchedule waiting = waiting();
 		subscribeAll();
 		beginRound(waiting);
-		waiting.resetAnnouncements();
+		waiting.roundBegins();
 		waiting.awaitTurn(LONG, List.of(), false);
 		this.asked = 0;
 		return waiting;

@@ -38,8 +38,9 @@ class RoundLimiterTests implements Clocks, Timer {
 
 	private static final Duration WAIT_TIME = Duration.ofSeconds(5);
 
-	private final RoundLimiter limiter = new RoundLimiter(Duration.ofMillis(50), this,
-			new EventLoop(Runnable::run, this));
+	private final EventLoop loop = new EventLoop(Runnable::run, this);
+
+	private final RoundLimiter limiter = new RoundLimiter(Duration.ofMillis(50), this, this.loop);
 
 	private final List<CompletableFuture<Verdict>> running = new ArrayList<>();
 
@@ -119,6 +120,21 @@ class RoundLimiterTests implements Clocks, Timer {
 		assertThat(this.cancelled).hasSize(1);
 		end(1);
 		assertThat(this.begun).doesNotContain(100L);
+	}
+
+	@Test
+	void skipsARoundThatIsCancelledJustBeforeItBegins() {
+		for (long i = 0; i < LOWEST_LIMIT; i++) {
+			begin(i);
+		}
+		Cancellable round = begin(100);
+		this.loop.execute(() -> {
+			end(1);
+			round.cancel();
+		});
+		begin(200);
+		begin(300);
+		assertThat(this.begun).doesNotContain(100L).endsWith(200L, 300L);
 	}
 
 	private Cancellable begin(long since) {
