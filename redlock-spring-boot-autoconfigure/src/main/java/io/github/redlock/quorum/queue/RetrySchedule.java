@@ -97,9 +97,10 @@ public final class RetrySchedule {
 	}
 
 	/**
-	 * Forget the earlier announcements, because the masters are about to be asked.
+	 * End the pause, and forget its announcements: the masters are about to be asked.
 	 */
 	public void roundBegins() {
+		this.pauseTimer.cancel();
 		this.awaitingTurn = false;
 		this.ready.clear();
 		this.longestPause = POLL_INTERVAL;

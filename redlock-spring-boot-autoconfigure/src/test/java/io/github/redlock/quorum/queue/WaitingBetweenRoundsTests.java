@@ -55,6 +55,8 @@ class WaitingBetweenRoundsTests implements Clocks {
 
 	private final List<Duration> pauses = new ArrayList<>();
 
+	private final List<Runnable> timeouts = new ArrayList<>();
+
 	private final Quorum quorum = quorum();
 
 	private final CallerQueues<Caller> callers = new CallerQueues<>();
@@ -124,6 +126,26 @@ class WaitingBetweenRoundsTests implements Clocks {
 		announceAll(1);
 		waiting.awaitTurn(LONG, List.of(), false);
 		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT.multipliedBy(2));
+	}
+
+	@Test
+	void pollIsDueOnceMoreIfThisProcessIsNextBeforeItBegins() {
+		refused();
+		this.timeouts.remove(0).run();
+		assertThat(this.asked).isOne();
+		announceAll(0);
+		assertThat(this.asked).isEqualTo(2);
+	}
+
+	@Test
+	void noRoundIsDueWhileAPollIsInProgress() {
+		RetrySchedule waiting = refused();
+		this.timeouts.remove(0).run();
+		announceAll(1);
+		waiting.roundBegins();
+		announceAll(0);
+		List.copyOf(this.timeouts).forEach(Runnable::run);
+		assertThat(this.asked).isOne();
 	}
 
 	@Test
@@ -328,8 +350,8 @@ class WaitingBetweenRoundsTests implements Clocks {
 				Duration.ofMinutes(1));
 		Timer timer = (task, delay) -> {
 			this.pauses.add(delay);
-			return () -> {
-			};
+			this.timeouts.add(task);
+			return () -> this.timeouts.remove(task);
 		};
 		List<LockNode> masters = this.nodes.stream().map(AnnouncingNode::proxy).toList();
 		return Quorum.of(masters, settings, this, new EventLoop(Runnable::run, timer), QuorumObserver.NONE);
