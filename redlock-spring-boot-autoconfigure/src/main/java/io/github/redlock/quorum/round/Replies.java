@@ -184,17 +184,19 @@ public final class Replies {
 	}
 
 	/**
-	 * Describe the holder that most masters name. Foreign holders count as one, since
-	 * Redisson's Redlock has another owner on each master.
+	 * Describe the holder that most masters name. Unless one owner has a majority,
+	 * foreign ones count as one holder: Redisson's Redlock has another owner on each
+	 * master.
 	 * @return the reply with its median token, since a single master may have missed it
 	 * or stored a later one; {@code null} if too few masters name the same holder
 	 */
 	@Nullable Busy holderOnAtLeast(int masters) {
+		boolean joinForeign = !isMajority(heldByOneOwner());
 		Map<String, List<Busy>> byHolder = Arrays.stream(this.replies)
 			.filter(Busy.class::isInstance)
 			.map(Busy.class::cast)
 			.sorted(Comparator.comparingLong(Busy::token))
-			.collect(Collectors.groupingBy((busy) -> busy.isForeign() ? "foreign" : busy.owner()));
+			.collect(Collectors.groupingBy((busy) -> (joinForeign && busy.isForeign()) ? "foreign" : busy.owner()));
 		List<Busy> most = byHolder.values().stream().max(Comparator.comparingInt(List::size)).orElse(List.of());
 		return (most.size() >= masters) ? most.get((most.size() - 1) / 2) : null;
 	}

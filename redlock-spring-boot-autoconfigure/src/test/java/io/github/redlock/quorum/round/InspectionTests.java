@@ -75,6 +75,13 @@ class InspectionTests {
 			.isCompletedWithValueMatching(Busy::isForeign);
 	}
 
+	@Test
+	void reportsTheForeignOwnerThatHasAMajority() {
+		Busy holder = new Busy(HELD.remaining(), 0, "a:1", QueueState.NONE, "the Redisson client a:1", true);
+		Busy contender = new Busy(HELD.remaining(), 0, "b:1", QueueState.NONE, "the Redisson client b:1", true);
+		assertThat(inspect(answering(holder), answering(contender), answering(holder))).isCompletedWithValue(holder);
+	}
+
 	private static RecordingMaster heldWith(long token) {
 		return answering(new Busy(HELD.remaining(), token, HELD.owner(), QueueState.NONE, null, false));
 	}
