@@ -72,8 +72,8 @@ final class Acquisition implements CallerQueues.Caller {
 
 	private final CompletableFuture<HeldLease> result = new CompletableFuture<>();
 
-	/** Ends the wait behind other callers, or for the limiter. */
-	private Timer.Cancellable waitTimeout = Timer.Cancellable.NONE;
+	/** The timeout of the wait behind other callers, or the place in the limiter. */
+	private Timer.Cancellable currentWait = Timer.Cancellable.NONE;
 
 	/** Whether other callers of this process were ahead, so that a batch is likely. */
 	private boolean hasQueued;
@@ -161,7 +161,7 @@ final class Acquisition implements CallerQueues.Caller {
 		}
 		else {
 			this.hasQueued = true;
-			this.waitTimeout = this.quorum.loop().scheduleForCaller(this::queueingTimedOut, timeLeft());
+			this.currentWait = this.quorum.loop().scheduleForCaller(this::queueingTimedOut, timeLeft());
 		}
 	}
 
@@ -180,15 +180,16 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	private void becameFirst() {
-		this.waitTimeout.cancel();
+		this.currentWait.cancel();
 		this.retries.begin(timeLeft());
 	}
 
-	// polls wait behind other rounds, or thousands of old waiters would starve new ones
+	// The limiter orders by time. A poll counts from now, or old waiters would starve new
+	// ones. It is replaced by an ordinary round if this process becomes next meanwhile.
 	private void awaitLimiter() {
-		this.waitTimeout.cancel();
+		this.currentWait.cancel();
 		long since = this.retries.isPolling() ? this.quorum.clocks().nanoTime() : this.start;
-		this.waitTimeout = this.quorum.limiter()
+		this.currentWait = this.quorum.limiter()
 			.begin(since, this::beginRound, Durations.max(timeLeft(), this.quorum.callTimeout()),
 					this::limiterTimedOut);
 	}
@@ -331,7 +332,7 @@ final class Acquisition implements CallerQueues.Caller {
 	private void stopWaiting() {
 		this.doneWaiting = true;
 		this.retries.end();
-		this.waitTimeout.cancel();
+		this.currentWait.cancel();
 		if (this.round != null) {
 			this.round.abandonIfUndecided();
 		}
@@ -347,7 +348,7 @@ final class Acquisition implements CallerQueues.Caller {
 	 */
 	void leave() {
 		for (Acquisition next : this.context.callers().leave(this)) {
-			// until its own first round is decided
+			// others may time out before the first round of the next caller is decided
 			next.lossToReport = this.lossToReport;
 			next.orFail(next::becameFirst);
 		}

@@ -188,6 +188,7 @@ public final class RetrySchedule {
 	}
 
 	private void roundIsDue() {
+		// a poll may wait long for the limiter, and an announcement moves it ahead
 		this.awaitingTurn &= this.polling;
 		this.onRoundDue.run();
 	}

@@ -23,8 +23,8 @@
  * <li>It asks with a <b>ticket</b> ({@link io.github.redlock.quorum.queue.Tickets}). A
  * master that refuses puts the process into the <b>queue</b> of each key, and keeps it
  * there as long as it keeps asking.
- * <li>The refusals name the <b>holder</b>. It is certain if a majority names it, and
- * likely if the masters that have not voted could make up that majority.
+ * <li>The refusals name the <b>holder</b>. Exceptions report it if a majority names it.
+ * The lock is already busy if the masters that have not voted could make up a majority.
  * <li>When the lock is released, the masters <b>announce</b> that to the first eight
  * processes in the queue, with their position. Each process has one channel for this
  * ({@link io.github.redlock.quorum.queue.Announcements}).

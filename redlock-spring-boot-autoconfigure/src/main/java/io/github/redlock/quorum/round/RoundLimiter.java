@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the concurrent rounds of this process, so that the masters answer each of them
- * soon, however many callers there are. Further rounds wait, and the oldest begins first.
+ * soon, however many callers there are. Further rounds wait in the order of their times.
  * <p>
  * The limit follows the speed of the masters, by additive increase and multiplicative
  * decrease. While rounds wait, it grows with each one that the masters decide within two
