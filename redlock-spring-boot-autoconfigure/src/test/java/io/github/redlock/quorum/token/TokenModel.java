@@ -272,8 +272,7 @@ final class TokenModel {
 				visit(visitor, Kind.REPAIR, round, 1 << master, state.token(round), next);
 			}
 		}
-		else if (isHeld(state, round) && isHeldByTheOthers(state, round, master)
-				&& state.holder(master) != owner(round)) {
+		else if (isHeld(state, round) && state.holder(master) != owner(round)) {
 			TokenState next = state.copy();
 			next.repairUnderWay(round, master, true);
 			visit(visitor, Kind.SEND_REPAIR, round, 1 << master, 0, next);

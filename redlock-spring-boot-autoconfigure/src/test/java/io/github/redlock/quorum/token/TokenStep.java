@@ -51,7 +51,7 @@ record TokenStep(Kind kind, int round, int masters, int number, TokenState after
 			case WIN -> "round %1$d" + (where.isEmpty() ? "" : " has %2$s, and") + " is won with tokens up to %3$d";
 			case END -> "round %1$d is over: given up, failed, released or out of time";
 			case GONE -> "the lock of round %1$d on %2$s is gone";
-			case SEND_REPAIR -> "round %1$d is renewed, and %2$s is sent a repair";
+			case SEND_REPAIR -> "round %1$d sends a repair to %2$s";
 			case REPAIR -> "%2$s gives the lock back to round %1$d";
 			case LOSE_DATA -> "%2$s loses its data";
 			case VOTE_AGAIN -> "%2$s votes again";
