@@ -142,6 +142,7 @@ final class LeaseKeeper {
 		// late confirmations count, too: the validity starts with the request
 		call.agreed().thenRun(() -> this.lease.extendValidity(asked, validity));
 		call.agreed().thenAcceptBoth(call.allAnswered(), (agreed, all) -> call.refusals().forEach(this::repair));
+		call.allAnswered().thenRun(() -> completeMajority(call, request.lease()));
 		return call.decided().thenApply((decided) -> {
 			this.lease.recordRenewal(call.isAgreed());
 			if (call.isAgreed()) {
@@ -153,6 +154,19 @@ final class LeaseKeeper {
 			}
 			return call.isAgreed();
 		});
+	}
+
+	/**
+	 * After a renewal that lacked a majority, give the lock to the masters that have
+	 * missed its acquisition, so that the retry can succeed. Those that once had it are
+	 * left out, since an operator may have broken it.
+	 */
+	private void completeMajority(QuorumCall renewal, Duration requested) {
+		if (!renewal.isAgreed() && renewal.yes() > 0 && !this.stopped && this.lease.isValid()) {
+			List<Master> missed = new ArrayList<>(renewal.refusals());
+			missed.removeAll(this.round.replies().masters(Granted.class::isInstance));
+			missed.forEach((master) -> this.round.repair(master, requested));
+		}
 	}
 
 	// frequent renewals would pile up for the slowest master, which needs only the latest

@@ -61,6 +61,37 @@ class StormTests {
 	}
 
 	@Test
+	void leasesOfABurstThatTheSlowestMasterHasMissedSurviveTheCrashOfAnother() {
+		this.world.addFastMasters();
+		QuorumLocks locks = this.world.process();
+		this.world.slowDownMaster(TIME_PER_REQUEST);
+		List<CompletableFuture<Lease>> burst = IntStream.range(0, 5000)
+			.mapToObj((i) -> locks.acquireAsync(List.of("held:" + i), ONCE.withWaitFor(Duration.ofSeconds(1))))
+			.toList();
+		// before the first renewal
+		this.world.run(PausedWorld.LEASE.dividedBy(4));
+		this.world.crashFastMaster();
+		this.world.run(PausedWorld.LEASE.multipliedBy(2));
+		assertThat(burst.stream().map(CompletableFuture::join).filter(Lease::isLost).count()).isZero();
+	}
+
+	@Test
+	void locksThatTheSlowestMasterHasMissedDoNotDelayItsRenewals() {
+		this.world.addFastMasters();
+		QuorumLocks locks = this.world.process();
+		Lease renewed = locks.acquireAsync(List.of("renewed"), ONCE.withLease(Duration.ofSeconds(1))).join();
+		this.world.slowDownMaster(TIME_PER_REQUEST);
+		for (int i = 0; i < 30_000; i++) {
+			locks.acquireAsync(List.of("held:" + i), ONCE)
+				.thenAccept((lease) -> this.world.schedule(lease::closeAsync, Duration.ofSeconds(1)));
+			this.world.run(TIME_PER_REQUEST.dividedBy(2));
+		}
+		this.world.crashFastMaster();
+		this.world.run(Duration.ofSeconds(2));
+		assertThat(renewed.isValid()).isTrue();
+	}
+
+	@Test
 	void inspectionsDelayNeitherRenewalsNorAcquisitionsNorReleases() {
 		QuorumLocks locks = this.world.process();
 		Lease renewed = locks.acquireAsync(List.of("renewed"), ONCE.withLease(Duration.ofSeconds(1))).join();

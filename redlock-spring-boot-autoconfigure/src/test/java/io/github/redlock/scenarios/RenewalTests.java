@@ -196,6 +196,18 @@ class RenewalTests extends TwoInstances {
 	}
 
 	@Test
+	void doesNotRestoreARemovedLockWithoutAMajority() {
+		try (Lease lease = hold(this.key)) {
+			forget(this.key, 2);
+			this.masters.get(2).hang();
+			for (int i = 0; i < 3; i++) {
+				assertThatExceptionOfType(QuorumUnavailableException.class).isThrownBy(lease::renew);
+			}
+			this.masters.heal();
+		}
+	}
+
+	@Test
 	void retriesAfterATransientError() {
 		Duration length = Duration.ofSeconds(9);
 		try (Lease lease = this.one.lock(this.key).lease(length).acquire()) {
