@@ -158,8 +158,8 @@ final class LeaseKeeper {
 
 	/**
 	 * After a renewal that lacked a majority, give the lock to the masters that have
-	 * missed its acquisition, so that the retry can succeed. Those that once had it are
-	 * left out, since an operator may have broken it.
+	 * missed its acquisition, so that the retry can succeed. Those whose grant is known
+	 * are left out, since an operator may have broken the lock there.
 	 */
 	private void completeMajority(QuorumCall renewal, Duration requested) {
 		if (!renewal.isAgreed() && renewal.yes() > 0 && !this.stopped && this.lease.isValid()) {
