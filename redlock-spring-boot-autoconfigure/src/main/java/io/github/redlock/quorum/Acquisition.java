@@ -268,8 +268,8 @@ final class Acquisition implements CallerQueues.Caller {
 	private boolean mayWinSoon(Round lost) {
 		Verdict verdict = lost.verdict().join();
 		if (lost.replies().isReservedForBlockedProcess()) {
-			// if that process does not wait either, it leaves before the second round
-			return this.rounds == 1;
+			// if that process does not wait either, it leaves within one call
+			return this.rounds == 1 || elapsed().compareTo(this.quorum.callTimeout()) < 0;
 		}
 		return verdict == Verdict.RESERVED || verdict == Verdict.MASTERS_UNSETTLED || verdict == Verdict.CLOCKS_DIFFER
 				|| (verdict.isContended() && lost.replies().isPartlyGranted());

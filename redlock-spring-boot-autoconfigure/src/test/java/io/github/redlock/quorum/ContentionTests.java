@@ -76,15 +76,15 @@ class ContentionTests {
 	void singleAttemptBehindAWaiterForSeveralKeysFailsSoon() {
 		holdA();
 		laterProcess().acquireAsync(BOTH, PATIENT);
-		CompletableFuture<Lease> once = laterProcess().acquireAsync(List.of("b"), PATIENT.withWaitFor(Duration.ZERO));
-		this.world.run(Duration.ofMillis(1));
+		QuorumLocks impatient = laterProcess();
 		int requests = this.world.requests();
-		this.world.run(Duration.ofMillis(500));
-		assertThat(this.world.requests()).as("the waiter is not woken").isEqualTo(requests);
+		CompletableFuture<Lease> once = impatient.acquireAsync(List.of("b"), PATIENT.withWaitFor(Duration.ZERO));
+		this.world.run(Duration.ofMillis(150));
+		assertThat(this.world.requests()).as("the waiter is not woken").isEqualTo(requests + 3);
 		assertThat(once).failsWithin(Duration.ZERO)
 			.withThrowableOfType(ExecutionException.class)
 			.withCauseInstanceOf(LockBusyException.class)
-			.withMessageContainingAll("2 rounds", "needs further keys");
+			.withMessageContainingAll("3 rounds", "needs further keys");
 	}
 
 	@Test

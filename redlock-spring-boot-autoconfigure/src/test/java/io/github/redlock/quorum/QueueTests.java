@@ -89,6 +89,8 @@ class QueueTests implements InvocationHandler, Clocks {
 
 	private boolean reserved;
 
+	private boolean reservedForBlockedProcess;
+
 	private @Nullable String holder;
 
 	private Runnable atNextReading = () -> {
@@ -160,6 +162,16 @@ class QueueTests implements InvocationHandler, Clocks {
 		assertThat(once).failsWithin(Duration.ZERO)
 			.withThrowableThat()
 			.withCauseInstanceOf(QuorumUnavailableException.class);
+	}
+
+	@Test
+	void singleAttemptLetsABlockedProcessLeaveEvenIfItsSubscriptionCausesAnEarlyRound() {
+		this.reservedForBlockedProcess = true;
+		CompletableFuture<Lease> once = singleAttempt(locks(Runnable::run));
+		assertThat(this.calls).filteredOn("acquire"::equals).hasSize(2);
+		this.granting = true;
+		announce();
+		assertThat(once).isCompleted();
 	}
 
 	@Test
@@ -488,8 +500,8 @@ class QueueTests implements InvocationHandler, Clocks {
 		if (this.granting) {
 			return new Granted(1000);
 		}
-		if (this.reserved) {
-			return new Reserved(LEASE, 0, QueueState.NONE);
+		if (this.reserved || this.reservedForBlockedProcess) {
+			return new Reserved(this.reserved ? LEASE : null, 0, QueueState.NONE);
 		}
 		return (this.holder != null) ? new Busy(null, 0, this.holder, QueueState.NONE, "instance " + this.holder, false)
 				: new NotAsked("it is away", Duration.ZERO);
