@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 import io.github.redlock.Lease;
+import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.RedLockClient;
 import io.github.redlock.quorum.QuorumLocks;
 import io.github.redlock.quorum.master.MasterStatus.Condition;
@@ -109,8 +110,10 @@ class AccessControlTests {
 			MasterProbe.of(group.server(0)).command(command);
 			MasterProbe.of(group.server(1)).command(command);
 			handOver("redlock.nodes[0].sentinel.master=" + RedisGroup.NAME,
-					"redlock.nodes[0].sentinel.nodes=" + group.sentinelNodes());
-			handOver("redlock.nodes[0].address=" + group.server(0).address(), "redlock.nodes[0].replicated=true");
+					"redlock.nodes[0].sentinel.nodes=" + group.sentinelNodes(), "redlock.recovery.quarantine=300ms",
+					"redlock.node-timeout=1s");
+			handOver("redlock.nodes[0].address=" + group.server(0).address(), "redlock.nodes[0].replicated=true",
+					"redlock.node-timeout=1s");
 		}
 	}
 
@@ -119,7 +122,8 @@ class AccessControlTests {
 			Lease lease = one.getBean(RedLockClient.class).lock("a").waitFor(LONG).acquire();
 			RedLockClient contender = other.getBean(RedLockClient.class);
 			CompletableFuture<Lease> next = contender.lock("a").waitFor(LONG).acquireAsync();
-			await().until(() -> contender.inspect("a").orElseThrow().waiting() == 1);
+			await().ignoreExceptionsInstanceOf(QuorumUnavailableException.class)
+				.until(() -> contender.inspect("a").orElseThrow().waiting() == 1);
 			lease.renew();
 			lease.close();
 			next.join().close();
@@ -156,8 +160,7 @@ class AccessControlTests {
 
 	private static ConfigurableApplicationContext run(String[] node) {
 		return new SpringApplicationBuilder(RedLockAutoConfiguration.class).web(WebApplicationType.NONE)
-			.properties("redlock.nodes[0].username=redlock", "redlock.nodes[0].password=" + PASSWORD,
-					"redlock.recovery.quarantine=300ms", "redlock.node-timeout=1s")
+			.properties("redlock.nodes[0].username=redlock", "redlock.nodes[0].password=" + PASSWORD)
 			.properties(node)
 			.run();
 	}

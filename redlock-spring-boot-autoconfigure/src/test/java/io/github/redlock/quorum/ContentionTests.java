@@ -80,11 +80,12 @@ class ContentionTests {
 		int requests = this.world.requests();
 		CompletableFuture<Lease> once = impatient.acquireAsync(List.of("b"), PATIENT.withWaitFor(Duration.ZERO));
 		this.world.run(Duration.ofMillis(150));
-		assertThat(this.world.requests()).as("the waiter is not woken").isEqualTo(requests + 3);
 		assertThat(once).failsWithin(Duration.ZERO)
 			.withThrowableOfType(ExecutionException.class)
 			.withCauseInstanceOf(LockBusyException.class)
 			.withMessageContainingAll("3 rounds", "needs further keys");
+		this.world.run(Duration.ofMillis(350));
+		assertThat(this.world.requests()).as("the waiter is not woken").isEqualTo(requests + 3);
 	}
 
 	@Test
