@@ -42,6 +42,9 @@ final class CongestionControl {
 	/** The latency is high if it exceeds this fraction of the node timeout. */
 	private static final int HIGH_LATENCY_DIVISOR = 5;
 
+	/** A backlog is measured in messages, since a slow master gets short ones. */
+	private static final int BACKLOG_MESSAGES = 8;
+
 	/** A slower answer raises the latency by this fraction of the difference. */
 	private static final int SMOOTHING_DIVISOR = 64;
 
@@ -77,7 +80,8 @@ final class CongestionControl {
 		if (!distant || unanswered >= HIGH_LATENCY_WINDOW) {
 			return false;
 		}
-		boolean keepsUp = !this.overloaded.getAsBoolean() && !waiting.hasBacklog();
+		boolean keepsUp = !this.overloaded.getAsBoolean()
+				&& !waiting.hasBacklog(BACKLOG_MESSAGES * this.nonUrgentKeyLimit);
 		return keepsUp || ordinary < WINDOW || waiting.hasFullUrgentMessage();
 	}
 

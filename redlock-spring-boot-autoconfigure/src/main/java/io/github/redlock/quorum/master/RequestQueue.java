@@ -52,9 +52,6 @@ final class RequestQueue<R> {
 	/** Limits how long a single message keeps the master busy. */
 	static final int MAX_KEYS_PER_MESSAGE = 64;
 
-	/** The threshold of a backlog, in keys of one priority. */
-	private static final int BACKLOG_KEYS = 512;
-
 	private final Map<Priority, Set<R>> queues = new EnumMap<>(Priority.class);
 
 	private final ToIntFunction<R> keys;
@@ -116,8 +113,8 @@ final class RequestQueue<R> {
 		return hasKeys(Priority.URGENT, MAX_KEYS_PER_MESSAGE);
 	}
 
-	boolean hasBacklog() {
-		return hasKeys(Priority.RELEASE, BACKLOG_KEYS) || hasKeys(Priority.ACQUISITION, BACKLOG_KEYS);
+	boolean hasBacklog(int keys) {
+		return hasKeys(Priority.RELEASE, keys) || hasKeys(Priority.ACQUISITION, keys);
 	}
 
 	private boolean hasKeys(Priority priority, int atLeast) {
