@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  * As the watchdog of Redisson does, it asks all masters to extend the lock every third of
  * the lease. The validity is extended once a majority confirms. A renewal never shortens
  * the lock on a master, so neither the order of the requests nor changes of the wall
- * clock matter. Masters that lack the lock receive it again.
+ * clock matter. Masters that lack the lock receive it again. A failed renewal is retried
+ * until the timer of the {@link HeldLease} finds that the lease has expired.
  * <p>
  * If the lease is closed before {@link LockOptions#atLeast()} has elapsed, the lock is
  * renewed for the rest of that time, even if the lease itself was not renewed. Each
@@ -139,33 +140,37 @@ final class LeaseKeeper {
 			return CompletableFuture.completedFuture(false);
 		}
 		QuorumCall call = extend(request);
-		// late confirmations count, too: the validity starts with the request
-		call.agreed().thenRun(() -> this.lease.extendValidity(asked, validity));
-		call.agreed().thenAcceptBoth(call.allAnswered(), (agreed, all) -> call.refusals().forEach(this::repair));
-		call.allAnswered().thenRun(() -> completeMajority(call, request.lease()));
-		return call.decided().thenApply((decided) -> {
-			this.lease.recordRenewal(call.isAgreed());
-			if (call.isAgreed()) {
-				this.quorum.renewalLogger().succeeded();
-			}
-			else if (call.isRefused()) {
-				stop();
-				this.lease.lose();
-			}
-			return call.isAgreed();
+		// late answers count, too: the validity starts with the request
+		call.agreed().thenRun(() -> {
+			this.lease.extendValidity(asked, validity);
+			call.forEachRefusal(this::repair);
 		});
+		return call.decided().thenApply((decided) -> renewalDecided(call, request.lease()));
+	}
+
+	private boolean renewalDecided(QuorumCall call, Duration requested) {
+		this.lease.recordRenewal(call.isAgreed());
+		if (call.isAgreed()) {
+			this.quorum.renewalLogger().succeeded();
+		}
+		else if (call.isRefused()) {
+			stop();
+			this.lease.lose();
+		}
+		else if (call.yes() > 0) {
+			call.forEachRefusal((master) -> completeMajority(master, requested));
+		}
+		return call.isAgreed();
 	}
 
 	/**
-	 * After a renewal that lacked a majority, give the lock to the masters that have
-	 * missed its acquisition, so that the retry can succeed. Those whose grant is known
-	 * are left out, since an operator may have broken the lock there.
+	 * After a renewal that lacked a majority, give the lock to a master that has missed
+	 * its acquisition, so that the retry can succeed. One whose grant is known is left
+	 * out, since an operator may have broken the lock there.
 	 */
-	private void completeMajority(QuorumCall renewal, Duration requested) {
-		if (!renewal.isAgreed() && renewal.yes() > 0 && !this.stopped && this.lease.isValid()) {
-			List<Master> missed = new ArrayList<>(renewal.refusals());
-			missed.removeAll(this.round.replies().masters(Granted.class::isInstance));
-			missed.forEach((master) -> this.round.repair(master, requested));
+	private void completeMajority(Master master, Duration requested) {
+		if (!this.stopped && this.lease.isValid() && !(this.round.replies().of(master) instanceof Granted)) {
+			this.round.repair(master, requested);
 		}
 	}
 

@@ -102,6 +102,18 @@ class ErraticMasterTests {
 		assertThat(this.world.renewals() - before).as("to two masters, every 160 ms").isGreaterThan(50);
 	}
 
+	@Test
+	void masterThatRefusesRenewalsLateReceivesTheLockAgain() {
+		Lease lease = this.world.process().acquireAsync(List.of("a"), ONCE).join();
+		this.world.delayConfirmationOfRenewals(Duration.ofMillis(80));
+		this.world.forgetLock("a");
+		this.world.run(PausedWorld.LEASE.dividedBy(2));
+		assertThat(this.world.holder("a")).isNotNull();
+		this.world.crashFastMaster();
+		this.world.run(PausedWorld.LEASE.multipliedBy(2));
+		assertThat(lease.isValid()).isTrue();
+	}
+
 	@ParameterizedTest
 	@ValueSource(ints = { 1, 80 })
 	void masterWhoseClockJumpsWithEveryReplyIsPutIntoQuarantine(int latencyMillis) {

@@ -227,6 +227,14 @@ final class PausedWorld implements InvocationHandler, Clocks {
 		this.losesRenewals = lost;
 	}
 
+	/**
+	 * Remove a lock from the master, but not from the {@link #addFastMasters fast} ones.
+	 * @param key the key
+	 */
+	void forgetLock(String key) {
+		this.table.breakLock(key);
+	}
+
 	void addListener(RedLockListener listener) {
 		this.listeners.add(listener);
 	}
@@ -380,7 +388,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	private Object extend(LockTable table, LockRequest request) {
 		boolean extended = table.extend(request);
 		CompletableFuture<Boolean> answer = new CompletableFuture<>();
-		if (this.renewalDelay.isZero()) {
+		if (this.renewalDelay.isZero() || table != this.table) {
 			answer.complete(extended);
 		}
 		else {

@@ -17,7 +17,6 @@
 package io.github.redlock.quorum.round;
 
 import java.util.BitSet;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -46,6 +45,9 @@ public final class QuorumCall {
 
 	private final CompletableFuture<QuorumCall> allAnswered = new CompletableFuture<>();
 
+	private Consumer<Master> onRefusal = (master) -> {
+	};
+
 	/**
 	 * Ask all masters.
 	 * @param question asks one master; the answer is {@code null} if it is missing
@@ -54,14 +56,17 @@ public final class QuorumCall {
 		this.quorum = quorum;
 		this.pending.set(0, quorum.size());
 		for (Master master : quorum.masters()) {
-			question.accept(master, (answer) -> count(master.index(), answer));
+			question.accept(master, (answer) -> count(master, answer));
 		}
 	}
 
-	private void count(int index, @Nullable Boolean answer) {
-		this.pending.clear(index);
+	private void count(Master master, @Nullable Boolean answer) {
+		this.pending.clear(master.index());
 		if (answer != null) {
-			(answer ? this.yes : this.no).set(index);
+			(answer ? this.yes : this.no).set(master.index());
+		}
+		if (Boolean.FALSE.equals(answer)) {
+			this.onRefusal.accept(master);
 		}
 		if (isAgreed()) {
 			this.agreed.complete(this);
@@ -107,8 +112,13 @@ public final class QuorumCall {
 		return this.quorum.size() - this.no.cardinality() < this.quorum.majority();
 	}
 
-	public List<Master> refusals() {
-		return this.no.stream().mapToObj(this.quorum.masters()::get).toList();
+	/**
+	 * Run an action for each master that has refused, and for each one that refuses
+	 * later. For those, it replaces the previous action.
+	 */
+	public void forEachRefusal(Consumer<Master> action) {
+		this.onRefusal = action;
+		this.no.stream().mapToObj(this.quorum.masters()::get).forEach(action);
 	}
 
 }

@@ -58,7 +58,7 @@ public final class Replies {
 		this.replies[master.index()] = reply;
 	}
 
-	@Nullable AcquireReply of(Master master) {
+	public @Nullable AcquireReply of(Master master) {
 		return this.replies[master.index()];
 	}
 
