@@ -184,11 +184,10 @@ final class Acquisition implements CallerQueues.Caller {
 		this.retries.begin(timeLeft());
 	}
 
-	// The limiter orders by time. A poll counts from now, or old waiters would starve new
-	// ones. It is replaced by an ordinary round if this process becomes next meanwhile.
+	// the limiter orders by time: a poll counts from now, or old waiters starve new ones
 	private void awaitLimiter() {
 		this.currentWait.cancel();
-		long since = this.retries.isPolling() ? this.quorum.clocks().nanoTime() : this.start;
+		long since = this.retries.isPollDue() ? this.quorum.clocks().nanoTime() : this.start;
 		this.currentWait = this.quorum.limiter()
 			.begin(since, this::beginRound, Durations.max(timeLeft(), this.quorum.callTimeout()),
 					this::limiterTimedOut);

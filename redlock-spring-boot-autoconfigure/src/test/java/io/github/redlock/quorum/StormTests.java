@@ -17,13 +17,17 @@
 package io.github.redlock.quorum;
 
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.github.redlock.Lease;
 import io.github.redlock.LockBusyException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -75,16 +79,17 @@ class StormTests {
 		assertThat(burst.stream().map(CompletableFuture::join).filter(Lease::isLost).count()).isZero();
 	}
 
-	@Test
-	void locksThatTheSlowestMasterHasMissedDoNotDelayItsRenewals() {
+	@ParameterizedTest
+	@CsvSource({ "200, 100", "500, 200", "2000, 500", "2000, 200", "4000, 1000" })
+	void locksThatTheSlowestMasterHasMissedDoNotDelayItsRenewals(int microsPerRequest, int microsPerLock) {
 		this.world.addFastMasters();
 		QuorumLocks locks = this.world.process();
 		Lease renewed = locks.acquireAsync(List.of("renewed"), ONCE.withLease(Duration.ofSeconds(1))).join();
-		this.world.slowDownMaster(TIME_PER_REQUEST);
-		for (int i = 0; i < 30_000; i++) {
+		this.world.slowDownMaster(Duration.of(microsPerRequest, ChronoUnit.MICROS));
+		for (int i = 0; i < 3_000_000 / microsPerLock; i++) {
 			locks.acquireAsync(List.of("held:" + i), ONCE)
 				.thenAccept((lease) -> this.world.schedule(lease::closeAsync, Duration.ofSeconds(1)));
-			this.world.run(TIME_PER_REQUEST.dividedBy(2));
+			this.world.run(Duration.of(microsPerLock, ChronoUnit.MICROS));
 		}
 		this.world.crashFastMaster();
 		this.world.run(Duration.ofSeconds(2));
@@ -132,6 +137,24 @@ class StormTests {
 		this.world.run(Duration.ofSeconds(5));
 		CompletableFuture<Lease> free = locks.acquireAsync(List.of("free"), ONCE.withWaitFor(Duration.ofMinutes(1)));
 		this.world.run(Duration.ofSeconds(2));
+		assertThat(free).isCompleted();
+	}
+
+	@Test
+	void waitersBehindShortLeasesDoNotStarveNewCallers() {
+		QuorumLocks holder = this.world.process();
+		List<List<String>> keys = IntStream.range(0, 600).mapToObj((i) -> List.of("held:" + i)).toList();
+		List<Lease> held = keys.stream()
+			.map((key) -> holder.acquireAsync(key, ONCE.withLease(Duration.ofMillis(900))).join())
+			.toList();
+		List<QuorumLocks> waiting = Stream.generate(this.world::process).limit(10).toList();
+		this.world.slowDownMaster(TIME_PER_REQUEST);
+		LockOptions patient = ONCE.withWaitFor(Duration.ofMinutes(1));
+		waiting.forEach((locks) -> keys.forEach((key) -> locks.acquireAsync(key, patient)));
+		this.world.run(Duration.ofSeconds(5));
+		CompletableFuture<Lease> free = waiting.get(0).acquireAsync(List.of("free"), patient);
+		this.world.run(Duration.ofSeconds(3));
+		assertThat(held).allMatch(Lease::isValid);
 		assertThat(free).isCompleted();
 	}
 

@@ -33,8 +33,24 @@ import io.github.redlock.quorum.time.Timer;
  * Schedules the rounds of an acquisition, one at a time. The next round begins after a
  * pause. If others have the lock, it begins earlier once a majority of the masters is
  * ready: each has announced that this process is next, or has granted the last round.
+ * <p>
+ * A round is a <i>poll</i> if nothing suggests that the lock has become free. Under load,
+ * polls wait behind other rounds, so an announcement can still replace one that is due.
  */
 public final class RetrySchedule {
+
+	private enum State {
+
+		/** In a pause that announcements can shorten. */
+		AWAITING_TURN,
+
+		/** A poll is due, but has not begun. */
+		POLL_DUE,
+
+		/** In a back-off or a round. Announcements only affect the next pause. */
+		NOT_LISTENING
+
+	}
 
 	/**
 	 * The longest pause, since announcements can be lost. The masters rely on it: they
@@ -58,8 +74,7 @@ public final class RetrySchedule {
 	/** The longest pause that the announcements since then allow. */
 	private Duration longestPause = POLL_INTERVAL;
 
-	/** Whether announcements can end the current pause, or the wait of a poll. */
-	private boolean awaitingTurn;
+	private State state = State.NOT_LISTENING;
 
 	private Timer.Cancellable foreignReleases = Timer.Cancellable.NONE;
 
@@ -71,12 +86,13 @@ public final class RetrySchedule {
 	/** How many rounds in a row were lost without a holder or a reservation. */
 	private int backOffAttempts;
 
+	/** Whether the next round is a poll, as far as is known since the last one began. */
 	private boolean polling;
 
 	/**
 	 * Create a schedule.
 	 * @param onRoundDue leads to {@link #roundBegins()}, and then to {@link #retry} or
-	 * {@link #end()}. It runs again if a poll has not begun when this process is next.
+	 * {@link #end()}. It runs again if an announcement replaces a poll.
 	 */
 	public RetrySchedule(Quorum quorum, Announcements announcements, RandomGenerator random, List<String> keys,
 			Runnable onRoundDue) {
@@ -93,7 +109,7 @@ public final class RetrySchedule {
 	 */
 	public void begin(Duration longest) {
 		boolean pauses = this.announcements.hadForeignHolder(this.keys);
-		pauseFor(pauses ? Durations.min(this.quorum.nodeTimeout(), longest) : Duration.ZERO);
+		backOff(pauses ? Durations.min(this.quorum.nodeTimeout(), longest) : Duration.ZERO);
 	}
 
 	/**
@@ -101,9 +117,10 @@ public final class RetrySchedule {
 	 */
 	public void roundBegins() {
 		this.pauseTimer.cancel();
-		this.awaitingTurn = false;
+		this.state = State.NOT_LISTENING;
 		this.ready.clear();
 		this.longestPause = POLL_INTERVAL;
+		this.polling = true;
 	}
 
 	/**
@@ -113,6 +130,7 @@ public final class RetrySchedule {
 	public void retry(Verdict verdict, Replies replies, Duration longest) {
 		Duration expected = verdict.isHeldOrReserved() ? replies.majorityFreeAfter() : randomBackOff();
 		this.backOffAttempts = verdict.isHeldOrReserved() ? 0 : this.backOffAttempts + 1;
+		this.polling &= verdict.isHeldOrReserved();
 		Duration pause = Durations.min(expected, longest);
 		if (verdict.isContended()) {
 			awaitTurn(pause, replies.masters(Granted.class::isInstance), replies.hasForeignHolder());
@@ -135,8 +153,9 @@ public final class RetrySchedule {
 
 	// ignores announcements, which the release of the lost round itself can cause
 	void backOff(Duration pause) {
-		this.awaitingTurn = false;
-		pauseFor(pause);
+		this.state = State.NOT_LISTENING;
+		this.polling = false;
+		pauseFor(Durations.min(pause, POLL_INTERVAL));
 	}
 
 	void awaitTurn(Duration pause, List<Master> granted, boolean foreignHolder) {
@@ -144,67 +163,68 @@ public final class RetrySchedule {
 		if (foreignHolder && this.foreignReleases == Timer.Cancellable.NONE) {
 			this.foreignReleases = this.announcements.subscribeToReleases(this.keys, this::markReady);
 		}
-		granted.forEach((master) -> this.ready.set(master.index()));
-		this.awaitingTurn = true;
-		pauseFor(isNext() ? Duration.ZERO : Durations.min(pause, this.longestPause));
+		granted.forEach(this::markReady);
+		awaitTurnFor(Durations.min(pause, this.longestPause));
 	}
 
 	void announced(Master master, int ahead) {
 		// the processes ahead may have crashed, or other masters may be down
-		this.longestPause = Durations.min(this.longestPause, this.quorum.nodeTimeout().multipliedBy(ahead + 1L));
-		if (this.awaitingTurn && this.longestPause.toNanos() < this.pauseEnd - this.quorum.clocks().nanoTime()) {
-			pauseFor(this.longestPause);
-		}
+		askWithin(this.quorum.nodeTimeout().multipliedBy(ahead + 1L));
 		if (ahead == 0) {
 			markReady(master);
 		}
 	}
 
 	/**
-	 * Count a master on which this process may be next: it has announced that, a foreign
-	 * holder has released the lock there, or either may have been missed.
+	 * Count a master on which this process may be next: it has announced that, or granted
+	 * the last round; a foreign holder has released the lock there; or a message was
+	 * missed.
 	 */
 	void markReady(Master master) {
 		this.ready.set(master.index());
-		if (this.awaitingTurn && isNext()) {
-			pauseFor(Duration.ZERO);
+		if (this.ready.cardinality() >= this.quorum.majority()) {
+			askWithin(Duration.ZERO);
 		}
 	}
 
-	private boolean isNext() {
-		return this.ready.cardinality() >= this.quorum.majority();
+	private void askWithin(Duration limit) {
+		this.polling = false;
+		this.longestPause = Durations.min(this.longestPause, limit);
+		long pauseLeft = this.pauseEnd - this.quorum.clocks().nanoTime();
+		if (this.state == State.POLL_DUE || (this.state == State.AWAITING_TURN && limit.toNanos() < pauseLeft)) {
+			awaitTurnFor(this.longestPause);
+		}
 	}
 
-	private void pauseFor(Duration expected) {
+	private void awaitTurnFor(Duration pause) {
+		this.state = State.AWAITING_TURN;
+		pauseFor(pause);
+	}
+
+	private void pauseFor(Duration pause) {
 		this.pauseTimer.cancel();
-		this.polling = expected.compareTo(POLL_INTERVAL) >= 0;
-		if (expected.isNegative() || expected.isZero()) {
+		if (pause.isNegative() || pause.isZero()) {
 			roundIsDue();
 			return;
 		}
-		Duration delay = Durations.min(expected, POLL_INTERVAL);
-		this.pauseTimer = this.quorum.loop().scheduleForCaller(this::roundIsDue, delay);
-		this.pauseEnd = this.quorum.clocks().nanoTime() + delay.toNanos();
+		this.pauseTimer = this.quorum.loop().scheduleForCaller(this::roundIsDue, pause);
+		this.pauseEnd = this.quorum.clocks().nanoTime() + pause.toNanos();
 	}
 
 	private void roundIsDue() {
-		// a poll may wait long for the limiter, and an announcement moves it ahead
-		this.awaitingTurn &= this.polling;
+		this.state = this.polling ? State.POLL_DUE : State.NOT_LISTENING;
 		this.onRoundDue.run();
 	}
 
-	/**
-	 * Return whether the round is only due because the poll interval has elapsed.
-	 */
-	public boolean isPolling() {
-		return this.polling;
+	public boolean isPollDue() {
+		return this.state == State.POLL_DUE;
 	}
 
 	/**
 	 * Begin no further round.
 	 */
 	public void end() {
-		this.awaitingTurn = false;
+		this.state = State.NOT_LISTENING;
 		this.pauseTimer.cancel();
 		if (this.foreignReleases != Timer.Cancellable.NONE) {
 			this.foreignReleases.cancel();

@@ -138,6 +138,17 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	@Test
+	void pollIsDueOnceMoreIfOnlyAMinorityAnnouncesTheRelease() {
+		refused();
+		this.nanos += LONG.toNanos();
+		this.timeouts.remove(0).run();
+		announce(1, 0);
+		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT);
+		this.timeouts.remove(0).run();
+		assertThat(this.asked).isEqualTo(2);
+	}
+
+	@Test
 	void noRoundIsDueWhileAPollIsInProgress() {
 		RetrySchedule waiting = refused();
 		this.timeouts.remove(0).run();
