@@ -50,11 +50,8 @@ import org.redisson.misc.CompletableFutureWrapper;
 @SuppressWarnings("deprecation")
 final class QuorumRedissonRedLock extends RedissonRedLock {
 
-	/**
-	 * The length of one request when there is no time limit. The next request joins the
-	 * end of the queue.
-	 */
-	private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(10);
+	/** The length of one request when there is no time limit. */
+	private static final Duration REQUEST_TIMEOUT = Duration.ofDays(365);
 
 	private static final String FORCE_UNLOCK = "a second holder could start while the first one is still at work. "
 			+ "Let the holder unlock, or end its process: the lock then expires within 'redlock.lease'";
