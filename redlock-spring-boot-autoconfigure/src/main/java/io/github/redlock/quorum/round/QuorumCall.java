@@ -43,6 +43,8 @@ public final class QuorumCall {
 
 	private final CompletableFuture<QuorumCall> agreed = new CompletableFuture<>();
 
+	private final CompletableFuture<QuorumCall> refused = new CompletableFuture<>();
+
 	private final CompletableFuture<QuorumCall> allAnswered = new CompletableFuture<>();
 
 	private Consumer<Master> onRefusal = (master) -> {
@@ -65,13 +67,16 @@ public final class QuorumCall {
 		if (answer != null) {
 			(answer ? this.yes : this.no).set(master.index());
 		}
-		if (Boolean.FALSE.equals(answer)) {
+		if (this.quorum.size() - this.no.cardinality() < this.quorum.majority()) {
+			this.refused.complete(this);
+		}
+		else if (Boolean.FALSE.equals(answer)) {
 			this.onRefusal.accept(master);
 		}
 		if (isAgreed()) {
 			this.agreed.complete(this);
 		}
-		if (isAgreed() || isRefused() || this.pending.isEmpty()) {
+		if (isAgreed() || this.refused.isDone() || this.pending.isEmpty()) {
 			this.decided.complete(this);
 		}
 		if (this.pending.isEmpty()) {
@@ -91,6 +96,14 @@ public final class QuorumCall {
 	}
 
 	/**
+	 * Return a future that completes if the refusals alone rule out a majority, even
+	 * after the node timeout.
+	 */
+	public CompletableFuture<QuorumCall> refused() {
+		return this.refused;
+	}
+
+	/**
 	 * Return a future that completes once every master has answered or timed out.
 	 */
 	public CompletableFuture<QuorumCall> allAnswered() {
@@ -106,15 +119,8 @@ public final class QuorumCall {
 	}
 
 	/**
-	 * Return whether the refusals alone rule out a majority.
-	 */
-	public boolean isRefused() {
-		return this.quorum.size() - this.no.cardinality() < this.quorum.majority();
-	}
-
-	/**
-	 * Run an action for each master that has refused, and for each one that refuses
-	 * later. For those, it replaces the previous action.
+	 * Run an action for each master that has refused, and for each one that refuses later
+	 * while a majority is still possible. For those, it replaces the previous action.
 	 */
 	public void forEachRefusal(Consumer<Master> action) {
 		this.onRefusal = action;
