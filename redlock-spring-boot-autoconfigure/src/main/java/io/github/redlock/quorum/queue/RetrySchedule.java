@@ -89,6 +89,9 @@ public final class RetrySchedule {
 	/** Whether the next round is a poll, as far as is known since the last one began. */
 	private boolean polling;
 
+	/** Whether a round was scheduled for the expiry of the current holder's lease. */
+	private boolean expiryAwaited;
+
 	/**
 	 * Create a schedule.
 	 * @param onRoundDue leads to {@link #roundBegins()}, and then to {@link #retry} or
@@ -130,7 +133,10 @@ public final class RetrySchedule {
 	public void retry(Verdict verdict, Replies replies, Duration longest) {
 		Duration expected = verdict.isHeldOrReserved() ? replies.majorityFreeAfter() : randomBackOff();
 		this.backOffAttempts = verdict.isHeldOrReserved() ? 0 : this.backOffAttempts + 1;
-		this.polling &= verdict.isHeldOrReserved();
+		boolean soon = expected.compareTo(POLL_INTERVAL) < 0;
+		// a lease that has outlasted its expiry once is being renewed
+		this.polling &= !soon || (verdict == Verdict.BUSY && this.expiryAwaited);
+		this.expiryAwaited |= soon && verdict == Verdict.BUSY;
 		Duration pause = Durations.min(expected, longest);
 		if (verdict.isContended()) {
 			awaitTurn(pause, replies.masters(Granted.class::isInstance), replies.hasForeignHolder());
@@ -168,6 +174,7 @@ public final class RetrySchedule {
 	}
 
 	void announced(Master master, int ahead) {
+		this.expiryAwaited = false;
 		// the processes ahead may have crashed, or other masters may be down
 		askWithin(this.quorum.nodeTimeout().multipliedBy(ahead + 1L));
 		if (ahead == 0) {
