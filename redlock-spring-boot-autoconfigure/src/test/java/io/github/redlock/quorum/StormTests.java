@@ -18,6 +18,7 @@ package io.github.redlock.quorum;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -41,6 +42,8 @@ class StormTests {
 	private static final Duration TIME_PER_REQUEST = Duration.ofNanos(200_000);
 
 	private final PausedWorld world = new PausedWorld();
+
+	private int leases;
 
 	private int inspections;
 
@@ -80,7 +83,7 @@ class StormTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "200, 100", "500, 200", "2000, 500", "2000, 200", "4000, 1000" })
+	@CsvSource({ "200, 100", "500, 200", "2000, 500", "2000, 1500", "2000, 3000", "4000, 3000" })
 	void locksThatTheSlowestMasterHasMissedDoNotDelayItsRenewals(int microsPerRequest, int microsPerLock) {
 		this.world.addFastMasters();
 		QuorumLocks locks = this.world.process();
@@ -179,6 +182,73 @@ class StormTests {
 	}
 
 	@Test
+	void waiterClaimsExpiredLockAheadOfThousandsOfPolls() {
+		QuorumLocks locks = this.world.process();
+		waitForHeldKeys(locks, Duration.ofMinutes(1));
+		this.world.run(Duration.ofSeconds(5));
+		CompletableFuture<Lease> expiring = this.world.process()
+			.acquireAsync(List.of("wanted"), ONCE.withLease(Duration.ofMillis(1200)).withRenew(false));
+		this.world.run(Duration.ofMillis(100));
+		assertThat(expiring).isCompleted();
+		CompletableFuture<Lease> waiter = locks.acquireAsync(List.of("wanted"),
+				ONCE.withWaitFor(Duration.ofMinutes(1)));
+		this.world.run(Duration.ofMillis(1400));
+		assertThat(waiter).isCompleted();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "30, 30", "10, 45", "1, 45" })
+	void distantMasterKeepsUpDespiteJitter(int shortestMillis, int longestMillis) {
+		QuorumLocks locks = this.world.process();
+		this.world.slowDownMaster(Duration.ofNanos(5_000));
+		this.world.delayMessages(Duration.ofMillis(shortestMillis), Duration.ofMillis(longestMillis));
+		assertThatKeepsUp(lockEachMillisecond(locks, 5000));
+	}
+
+	@Test
+	void distantMasterKeepsUpSoonAfterAStall() {
+		QuorumLocks locks = this.world.process();
+		Duration latency = Duration.ofMillis(30);
+		this.world.slowDownMaster(Duration.ofNanos(5_000));
+		this.world.delayMessages(latency, latency);
+		lockEachMillisecond(locks, 2000);
+		this.world.delayMessages(Duration.ofMillis(300), Duration.ofMillis(300));
+		lockEachMillisecond(locks, 3);
+		this.world.delayMessages(latency, latency);
+		assertThatKeepsUp(lockEachMillisecond(locks, 2000));
+	}
+
+	private List<CompletableFuture<Void>> lockEachMillisecond(QuorumLocks locks, int count) {
+		List<CompletableFuture<Void>> calls = new ArrayList<>();
+		for (int i = 0; i < count; i++) {
+			calls.add(
+					locks.acquireAsync(List.of("key:" + this.world.nanoTime()), ONCE.withWaitFor(Duration.ofSeconds(1)))
+						.thenAccept(Lease::closeAsync));
+			this.world.run(Duration.ofMillis(1));
+		}
+		return calls;
+	}
+
+	private void assertThatKeepsUp(List<CompletableFuture<Void>> calls) {
+		this.world.run(Duration.ofMillis(100));
+		assertThat(calls.stream().filter((call) -> !call.isDone() || call.isCompletedExceptionally()).count()).isZero();
+	}
+
+	@Test
+	void processesThatShareASlowMasterKeepItsBacklogShort() {
+		List<QuorumLocks> processes = Stream.generate(this.world::process).limit(60).toList();
+		this.world.slowDownMaster(TIME_PER_REQUEST);
+		IntStream.range(0, 3000).forEach((i) -> lockRepeatedly(processes.get(i % processes.size()), "key:" + i));
+		this.world.run(Duration.ofSeconds(3));
+		int before = this.leases;
+		for (int i = 0; i < 50; i++) {
+			this.world.run(Duration.ofMillis(100));
+			assertThat(this.world.backlog()).isLessThan(Duration.ofMillis(150));
+		}
+		assertThat(this.leases - before).isGreaterThan(2500);
+	}
+
+	@Test
 	void waitersThatGiveUpTogetherLearnThatTheirLocksAreBusy() {
 		List<CompletableFuture<Lease>> waiters = waitForHeldKeys(this.world.process(), Duration.ofSeconds(5));
 		this.world.run(Duration.ofSeconds(6));
@@ -204,6 +274,15 @@ class StormTests {
 		keys.forEach((key) -> holder.acquireAsync(key, ONCE.withAtLeast(Duration.ofMinutes(1)).withRenew(false)));
 		this.world.slowDownMaster(TIME_PER_REQUEST);
 		return keys.stream().map((key) -> locks.acquireAsync(key, ONCE.withWaitFor(waitFor))).toList();
+	}
+
+	private void lockRepeatedly(QuorumLocks locks, String key) {
+		locks.acquireAsync(List.of(key), ONCE.withWaitFor(Duration.ofMinutes(1)))
+			.thenCompose(Lease::closeAsync)
+			.thenRun(() -> {
+				this.leases++;
+				lockRepeatedly(locks, key);
+			});
 	}
 
 	private void inspectRepeatedly(QuorumLocks locks) {

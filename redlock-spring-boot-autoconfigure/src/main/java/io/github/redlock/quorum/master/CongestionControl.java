@@ -17,19 +17,18 @@
 package io.github.redlock.quorum.master;
 
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
 
 /**
  * Decides how much is sent to a master at a time, since many processes may share a slow
  * one.
  * <ul>
- * <li>The <b>size</b> of a message grows linearly, and is halved when an answer is late,
- * as in the congestion control of TCP.
- * <li>The <b>window</b> is the number of messages that may be unanswered. A distant
- * master gets a wide one, but only while the masters keep up with this process.
+ * <li>The <b>size</b> of a message is halved when an answer is late, and grows linearly,
+ * as in the congestion control of TCP. It recovers quickly while the master has no queue.
+ * <li>The <b>window</b> is two messages of this size. A distant master receives the same
+ * amount in up to 64 smaller messages, so that no request waits for an earlier answer.
  * </ul>
  * Delaying renewals does not reduce their number. Urgent requests therefore ignore the
- * reduced size, and messages that are full of them may always use the wide window.
+ * reduced size, and messages that are full of them do not count for a distant master.
  */
 final class CongestionControl {
 
@@ -42,37 +41,35 @@ final class CongestionControl {
 	/** The latency is high if it exceeds this fraction of the node timeout. */
 	private static final int HIGH_LATENCY_DIVISOR = 5;
 
-	/** A backlog is measured in messages, since a slow master gets short ones. */
-	private static final int BACKLOG_MESSAGES = 8;
-
 	/** A slower answer raises the latency by this fraction of the difference. */
 	private static final int SMOOTHING_DIVISOR = 64;
 
-	private final long nodeTimeout;
+	/** A master has no queue if it adds less than this fraction of the node timeout. */
+	private static final int NO_QUEUE_DIVISOR = 10;
 
-	/** Whether rounds are waiting for the {@code RoundLimiter}. */
-	private final BooleanSupplier overloaded;
+	private final long nodeTimeout;
 
 	private int nonUrgentKeyLimit = RequestQueue.MAX_KEYS_PER_MESSAGE;
 
 	/** The timely answers since the size was last changed. */
 	private int answers;
 
-	/** The round trip without load, in nanoseconds; initially zero. */
+	/** The usual round trip in nanoseconds, which a lasting queue raises; at first 0. */
 	private long latency;
 
-	CongestionControl(Duration nodeTimeout, BooleanSupplier overloaded) {
-		this.overloaded = overloaded;
+	private long fastestRoundTrip = Long.MAX_VALUE;
+
+	CongestionControl(Duration nodeTimeout) {
 		this.nodeTimeout = nodeTimeout.toNanos();
 	}
 
 	/**
 	 * Return whether another message may be sent.
 	 * @param unanswered the number of unanswered messages
-	 * @param ordinary how many of them are not full of urgent requests
+	 * @param keys the number of their keys, without messages full of urgent requests
 	 * @param waiting the requests for the next messages
 	 */
-	boolean isWindowOpen(int unanswered, int ordinary, RequestQueue<?> waiting) {
+	boolean isWindowOpen(int unanswered, int keys, RequestQueue<?> waiting) {
 		if (unanswered < WINDOW) {
 			return true;
 		}
@@ -80,9 +77,7 @@ final class CongestionControl {
 		if (!distant || unanswered >= HIGH_LATENCY_WINDOW) {
 			return false;
 		}
-		boolean keepsUp = !this.overloaded.getAsBoolean()
-				&& !waiting.hasBacklog(BACKLOG_MESSAGES * this.nonUrgentKeyLimit);
-		return keepsUp || ordinary < WINDOW || waiting.hasFullUrgentMessage();
+		return keys < WINDOW * this.nonUrgentKeyLimit || waiting.hasFullUrgentMessage();
 	}
 
 	/**
@@ -94,18 +89,22 @@ final class CongestionControl {
 
 	/**
 	 * Record an answer.
+	 * @param keys the number of keys in the message
 	 * @param roundTrip the time since the message was sent, in nanoseconds
 	 * @param processing the time since the master could work on it, in nanoseconds
 	 */
-	void answered(long roundTrip, long processing) {
+	void answered(int keys, long roundTrip, long processing) {
+		this.fastestRoundTrip = Math.min(this.fastestRoundTrip, roundTrip);
 		long former = (this.latency != 0) ? this.latency : roundTrip;
 		this.latency = Math.min(roundTrip, former + (roundTrip - former) / SMOOTHING_DIVISOR);
-		if (processing - this.latency > this.nodeTimeout / 2) {
+		boolean noQueue = roundTrip - this.fastestRoundTrip < this.nodeTimeout / NO_QUEUE_DIVISOR;
+		// the delay of a short message is jitter, against which a smaller size is useless
+		boolean tooLong = keys >= this.nonUrgentKeyLimit && processing - this.latency > this.nodeTimeout / 2;
+		if (tooLong || processing > this.nodeTimeout) {
 			slowDown();
 		}
-		else if (++this.answers >= this.nonUrgentKeyLimit
-				&& this.nonUrgentKeyLimit < RequestQueue.MAX_KEYS_PER_MESSAGE) {
-			// linearly: by one key after as many answers as a message has keys
+		else if (this.nonUrgentKeyLimit < RequestQueue.MAX_KEYS_PER_MESSAGE
+				&& (noQueue || ++this.answers >= this.nonUrgentKeyLimit)) {
 			this.answers = 0;
 			this.nonUrgentKeyLimit++;
 		}

@@ -23,7 +23,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
@@ -97,18 +96,16 @@ public final class Master implements MasterChannel.Listener {
 	/**
 	 * Create a master.
 	 * @param index its position in the quorum
-	 * @param overloaded returns whether the masters cannot keep up with this process
 	 */
 	public Master(int index, LockNode node, Duration nodeTimeout, Clocks clocks, EventLoop loop,
-			MasterObserver observer, BooleanSupplier overloaded) {
+			MasterObserver observer) {
 		this.index = index;
 		this.node = node;
 		this.nodeTimeout = nodeTimeout;
 		this.clocks = clocks;
 		this.loop = loop;
 		this.observer = observer;
-		this.channel = new MasterChannel(node, nodeTimeout, clocks, loop,
-				new CongestionControl(nodeTimeout, overloaded), this);
+		this.channel = new MasterChannel(node, nodeTimeout, clocks, loop, new CongestionControl(nodeTimeout), this);
 		this.pendingReleases = new PendingReleases(node, this.channel, clocks);
 		this.outage = new OutageLogger(clocks, Level.INFO, "it votes again",
 				"The master " + node.name() + " votes again");

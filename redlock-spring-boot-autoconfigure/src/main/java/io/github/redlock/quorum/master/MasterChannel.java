@@ -198,11 +198,11 @@ final class MasterChannel {
 	}
 
 	private boolean isWindowOpen() {
-		int ordinary = 0;
+		int keys = 0;
 		for (Message message : this.unanswered) {
-			ordinary += message.fullOfUrgent ? 0 : 1;
+			keys += message.windowKeys;
 		}
-		return this.congestion.isWindowOpen(this.unanswered.size(), ordinary, this.waiting);
+		return this.congestion.isWindowOpen(this.unanswered.size(), keys, this.waiting);
 	}
 
 	private Message nextMessage(long now) {
@@ -218,7 +218,7 @@ final class MasterChannel {
 		}
 		long now = this.awakeClock.at(this.clocks.nanoTime());
 		if (message.answered) {
-			this.congestion.answered(now - message.awakeAtSending, now - message.timeoutStart);
+			this.congestion.answered(message.windowKeys, now - message.awakeAtSending, now - message.timeoutStart);
 		}
 		boolean first = (this.unanswered.peek() == message);
 		this.unanswered.remove(message);
@@ -288,7 +288,8 @@ final class MasterChannel {
 
 		private final List<Request<?>> requests;
 
-		private final boolean fullOfUrgent;
+		/** Its number of keys, or zero if it is full of urgent requests. */
+		private final int windowKeys;
 
 		/** By the monotonic clock. */
 		private final long sent;
@@ -304,7 +305,7 @@ final class MasterChannel {
 
 		Message(List<Request<?>> requests, boolean fullOfUrgent, long sent) {
 			this.requests = requests;
-			this.fullOfUrgent = fullOfUrgent;
+			this.windowKeys = fullOfUrgent ? 0 : requests.stream().mapToInt((request) -> request.keys).sum();
 			this.sent = sent;
 			this.awakeAtSending = MasterChannel.this.awakeClock.at(sent);
 			this.timeoutStart = this.awakeAtSending;

@@ -110,16 +110,8 @@ final class RequestQueue<R> {
 	}
 
 	boolean hasFullUrgentMessage() {
-		return hasKeys(Priority.URGENT, MAX_KEYS_PER_MESSAGE);
-	}
-
-	boolean hasBacklog(int keys) {
-		return hasKeys(Priority.RELEASE, keys) || hasKeys(Priority.ACQUISITION, keys);
-	}
-
-	private boolean hasKeys(Priority priority, int atLeast) {
-		int missing = atLeast;
-		for (Iterator<R> waiting = of(priority).iterator(); missing > 0 && waiting.hasNext();) {
+		int missing = MAX_KEYS_PER_MESSAGE;
+		for (Iterator<R> waiting = of(Priority.URGENT).iterator(); missing > 0 && waiting.hasNext();) {
 			missing -= this.keys.applyAsInt(waiting.next());
 		}
 		return missing <= 0;

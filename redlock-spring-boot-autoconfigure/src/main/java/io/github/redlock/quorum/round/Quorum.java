@@ -65,8 +65,7 @@ public record Quorum(List<Master> masters, int majority, QuorumSettings settings
 		}
 		RoundLimiter limiter = new RoundLimiter(settings.nodeTimeout(), clocks, loop);
 		List<Master> masters = IntStream.range(0, nodes.size())
-			.mapToObj((index) -> new Master(index, nodes.get(index), settings.nodeTimeout(), clocks, loop, observer,
-					() -> limiter.waiting() > 0))
+			.mapToObj((index) -> new Master(index, nodes.get(index), settings.nodeTimeout(), clocks, loop, observer))
 			.toList();
 		String until = "the quorum recovers";
 		Quorum quorum = new Quorum(masters, QuorumSettings.majorityOf(nodes.size()), settings, new SteadyClocks(clocks),

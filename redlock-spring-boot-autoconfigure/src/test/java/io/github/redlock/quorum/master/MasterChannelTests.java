@@ -51,7 +51,7 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 
 	private final MasterChannel channel = new MasterChannel(
 			(LockNode) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] { LockNode.class }, this),
-			NODE_TIMEOUT, this, this.loop, new CongestionControl(NODE_TIMEOUT, () -> this.loaded), this);
+			NODE_TIMEOUT, this, this.loop, new CongestionControl(NODE_TIMEOUT), this);
 
 	/** The names of the requests in each message. */
 	private final List<List<String>> messages = new ArrayList<>();
@@ -67,8 +67,6 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 	private long millis;
 
 	private int missed;
-
-	private boolean loaded;
 
 	private String failing = "";
 
@@ -191,7 +189,6 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 
 	@Test
 	void sendsLargeMessagesToADistantMaster() {
-		this.loaded = true;
 		for (int i = 0; i < 20; i++) {
 			send("distant");
 			send("distant too");
@@ -199,14 +196,12 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 			answer();
 			answer();
 		}
-		send("a");
-		send("b");
-		for (int i = 0; i < 10; i++) {
-			send("waiting " + i);
-		}
-		pass(40);
-		answer();
-		assertThat(this.messages.get(this.messages.size() - 1)).hasSize(10);
+		this.loop.execute(() -> {
+			for (int i = 0; i < 64; i++) {
+				send("together " + i);
+			}
+		});
+		assertThat(this.messages.get(this.messages.size() - 1)).hasSize(64);
 	}
 
 	@Test
@@ -307,7 +302,7 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 
 	private void fillTheWindowOfASlowMaster() {
 		for (int millis : List.of(1, 30, 30, 30, 30, 30, 30)) {
-			send("slow");
+			send("slow", 64);
 			pass(millis);
 			answer();
 		}
