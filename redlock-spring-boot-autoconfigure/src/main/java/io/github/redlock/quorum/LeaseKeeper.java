@@ -143,28 +143,23 @@ final class LeaseKeeper {
 		// late answers count, too: the validity starts with the request
 		call.agreed().thenRun(() -> {
 			this.lease.extendValidity(asked, validity);
-			call.forEachRefusal(this::repair);
+			call.handleRefusals(this::repair);
 		});
-		call.refused().thenAccept(this::renewalRefused);
 		return call.decided().thenApply((decided) -> renewalDecided(call, request.lease()));
 	}
 
-	private void renewalRefused(QuorumCall call) {
-		// after its timeout, the renewal has already been recorded
-		if (!call.decided().isDone()) {
-			this.lease.recordRenewal(false);
-		}
-		stop();
-		this.lease.lose();
-	}
-
+	// late refusals never end the lease: their masters may have been repaired since
 	private boolean renewalDecided(QuorumCall call, Duration requested) {
 		this.lease.recordRenewal(call.isAgreed());
 		if (call.isAgreed()) {
 			this.quorum.renewalLogger().succeeded();
 		}
+		else if (call.isRefused()) {
+			stop();
+			this.lease.lose();
+		}
 		else if (call.yes() > 0) {
-			call.forEachRefusal((master) -> completeMajority(master, requested));
+			call.handleRefusals((master) -> completeMajority(master, requested));
 		}
 		return call.isAgreed();
 	}

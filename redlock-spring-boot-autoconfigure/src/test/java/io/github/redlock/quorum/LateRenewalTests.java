@@ -94,15 +94,6 @@ class LateRenewalTests {
 		assertThat(lease.isLost()).isTrue();
 	}
 
-	@Test
-	void renewalFindsTheLossEvenIfTheRefusalsAreLate() {
-		Lease lease = acquire(PausedWorld.LEASE, null);
-		this.world.delayConfirmationOfRenewals(Duration.ofMillis(80));
-		this.world.forgetLock("late");
-		this.world.run(PausedWorld.LEASE.dividedBy(2));
-		assertThat(lease.isLost()).isTrue();
-	}
-
 	private Lease acquire(Duration length, @Nullable Duration maxHold) {
 		LockOptions options = new LockOptions(length, Duration.ZERO).withMaxHold(maxHold);
 		return this.world.process().acquireAsync(List.of("late"), options).join();

@@ -43,8 +43,6 @@ public final class QuorumCall {
 
 	private final CompletableFuture<QuorumCall> agreed = new CompletableFuture<>();
 
-	private final CompletableFuture<QuorumCall> refused = new CompletableFuture<>();
-
 	private final CompletableFuture<QuorumCall> allAnswered = new CompletableFuture<>();
 
 	private Consumer<Master> onRefusal = (master) -> {
@@ -67,16 +65,13 @@ public final class QuorumCall {
 		if (answer != null) {
 			(answer ? this.yes : this.no).set(master.index());
 		}
-		if (this.quorum.size() - this.no.cardinality() < this.quorum.majority()) {
-			this.refused.complete(this);
-		}
-		else if (Boolean.FALSE.equals(answer)) {
+		if (Boolean.FALSE.equals(answer) && !isRefused()) {
 			this.onRefusal.accept(master);
 		}
 		if (isAgreed()) {
 			this.agreed.complete(this);
 		}
-		if (isAgreed() || this.refused.isDone() || this.pending.isEmpty()) {
+		if (isAgreed() || isRefused() || this.pending.isEmpty()) {
 			this.decided.complete(this);
 		}
 		if (this.pending.isEmpty()) {
@@ -96,14 +91,6 @@ public final class QuorumCall {
 	}
 
 	/**
-	 * Return a future that completes if the refusals alone rule out a majority, even
-	 * after the node timeout.
-	 */
-	public CompletableFuture<QuorumCall> refused() {
-		return this.refused;
-	}
-
-	/**
 	 * Return a future that completes once every master has answered or timed out.
 	 */
 	public CompletableFuture<QuorumCall> allAnswered() {
@@ -119,12 +106,19 @@ public final class QuorumCall {
 	}
 
 	/**
-	 * Run an action for each master that has refused, and for each one that refuses later
-	 * while a majority is still possible. For those, it replaces the previous action.
+	 * Return whether the refusals alone rule out a majority.
 	 */
-	public void forEachRefusal(Consumer<Master> action) {
-		this.onRefusal = action;
-		this.no.stream().mapToObj(this.quorum.masters()::get).forEach(action);
+	public boolean isRefused() {
+		return this.quorum.size() - this.no.cardinality() < this.quorum.majority();
+	}
+
+	/**
+	 * Set the only handler of refusals. It receives those so far, and later ones as long
+	 * as a majority can still agree.
+	 */
+	public void handleRefusals(Consumer<Master> handler) {
+		this.onRefusal = handler;
+		this.no.stream().mapToObj(this.quorum.masters()::get).forEach(handler);
 	}
 
 }

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -44,6 +45,7 @@ import io.github.redlock.quorum.master.QueueState;
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Timer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -87,6 +89,26 @@ class RoundTests implements Clocks {
 		});
 		assertThat(verdict).isCompletedWithValue(Verdict.ABANDONED);
 		assertThat(this.master.calls).isEmpty();
+	}
+
+	@Test
+	void lateRefusalIsOnlyHandledWhileAMajorityCanAgree() {
+		assertThat(handledRefusals(true)).containsExactly(2);
+		assertThat(handledRefusals(false)).containsExactly(1);
+	}
+
+	// the first master agrees, and the third one refuses after its timeout
+	private List<Integer> handledRefusals(boolean secondAgrees) {
+		List<Consumer<@Nullable Boolean>> answers = new ArrayList<>();
+		Quorum three = quorum(Stream.generate(RecordingMaster::new).limit(3).toList());
+		QuorumCall call = new QuorumCall(three, (master, answer) -> answers.add(answer));
+		answers.get(0).accept(true);
+		answers.get(1).accept(secondAgrees);
+		answers.get(2).accept(null);
+		List<Integer> handled = new ArrayList<>();
+		call.handleRefusals((master) -> handled.add(master.index()));
+		answers.get(2).accept(false);
+		return handled;
 	}
 
 	@Test
