@@ -87,10 +87,13 @@ public final class RetrySchedule {
 	private int backOffAttempts;
 
 	/** Whether the next round is a poll, as far as is known since the last one began. */
-	private boolean polling;
+	private boolean nextIsPoll;
 
-	/** Whether a round was scheduled for the expiry of the current holder's lease. */
-	private boolean expiryAwaited;
+	/** What was left of the holder's lease when a round last found it. */
+	private Duration leaseLeft = Duration.ofNanos(Long.MAX_VALUE);
+
+	/** When that was, by the monotonic clock. */
+	private long leaseSeen;
 
 	/**
 	 * Create a schedule.
@@ -104,6 +107,7 @@ public final class RetrySchedule {
 		this.random = random;
 		this.keys = keys;
 		this.onRoundDue = onRoundDue;
+		this.leaseSeen = quorum.clocks().nanoTime();
 	}
 
 	/**
@@ -123,7 +127,7 @@ public final class RetrySchedule {
 		this.state = State.NOT_LISTENING;
 		this.ready.clear();
 		this.longestPause = POLL_INTERVAL;
-		this.polling = true;
+		this.nextIsPoll = true;
 	}
 
 	/**
@@ -133,10 +137,9 @@ public final class RetrySchedule {
 	public void retry(Verdict verdict, Replies replies, Duration longest) {
 		Duration expected = verdict.isHeldOrReserved() ? replies.majorityFreeAfter() : randomBackOff();
 		this.backOffAttempts = verdict.isHeldOrReserved() ? 0 : this.backOffAttempts + 1;
-		boolean soon = expected.compareTo(POLL_INTERVAL) < 0;
-		// a lease that has outlasted its expiry once is being renewed
-		this.polling &= !soon || (verdict == Verdict.BUSY && this.expiryAwaited);
-		this.expiryAwaited |= soon && verdict == Verdict.BUSY;
+		boolean renewed = (verdict == Verdict.BUSY) && expiryHasMoved(expected);
+		boolean freeSoon = !renewed && expected.compareTo(POLL_INTERVAL) < 0;
+		this.nextIsPoll &= !freeSoon;
 		Duration pause = Durations.min(expected, longest);
 		if (verdict.isContended()) {
 			awaitTurn(pause, replies.masters(Granted.class::isInstance), replies.hasForeignHolder());
@@ -144,6 +147,14 @@ public final class RetrySchedule {
 		else {
 			backOff(pause);
 		}
+	}
+
+	private boolean expiryHasMoved(Duration leaseLeft) {
+		long now = this.quorum.clocks().nanoTime();
+		Duration expected = this.leaseLeft.minusNanos(now - this.leaseSeen);
+		this.leaseLeft = leaseLeft;
+		this.leaseSeen = now;
+		return leaseLeft.minus(this.quorum.nodeTimeout()).compareTo(expected) > 0;
 	}
 
 	/**
@@ -160,7 +171,7 @@ public final class RetrySchedule {
 	// ignores announcements, which the release of the lost round itself can cause
 	void backOff(Duration pause) {
 		this.state = State.NOT_LISTENING;
-		this.polling = false;
+		this.nextIsPoll = false;
 		pauseFor(Durations.min(pause, POLL_INTERVAL));
 	}
 
@@ -174,7 +185,6 @@ public final class RetrySchedule {
 	}
 
 	void announced(Master master, int ahead) {
-		this.expiryAwaited = false;
 		// the processes ahead may have crashed, or other masters may be down
 		askWithin(this.quorum.nodeTimeout().multipliedBy(ahead + 1L));
 		if (ahead == 0) {
@@ -195,10 +205,11 @@ public final class RetrySchedule {
 	}
 
 	private void askWithin(Duration limit) {
-		this.polling = false;
+		this.nextIsPoll = false;
 		this.longestPause = Durations.min(this.longestPause, limit);
-		long pauseLeft = this.pauseEnd - this.quorum.clocks().nanoTime();
-		if (this.state == State.POLL_DUE || (this.state == State.AWAITING_TURN && limit.toNanos() < pauseLeft)) {
+		// the timer of a pause that has elapsed may still wait behind other callers
+		boolean sooner = limit.isZero() || limit.toNanos() < this.pauseEnd - this.quorum.clocks().nanoTime();
+		if (this.state == State.POLL_DUE || (this.state == State.AWAITING_TURN && sooner)) {
 			awaitTurnFor(this.longestPause);
 		}
 	}
@@ -219,7 +230,7 @@ public final class RetrySchedule {
 	}
 
 	private void roundIsDue() {
-		this.state = this.polling ? State.POLL_DUE : State.NOT_LISTENING;
+		this.state = this.nextIsPoll ? State.POLL_DUE : State.NOT_LISTENING;
 		this.onRoundDue.run();
 	}
 

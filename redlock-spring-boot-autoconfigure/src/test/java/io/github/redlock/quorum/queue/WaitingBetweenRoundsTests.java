@@ -149,6 +149,14 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	@Test
+	void asksAtOnceEvenIfTheTimerOfThePauseIsLate() {
+		refused();
+		this.nanos += LONG.multipliedBy(2).toNanos();
+		announceAll(0);
+		assertThat(this.asked).isOne();
+	}
+
+	@Test
 	void noRoundIsDueWhileAPollIsInProgress() {
 		RetrySchedule waiting = refused();
 		this.timeouts.remove(0).run();
