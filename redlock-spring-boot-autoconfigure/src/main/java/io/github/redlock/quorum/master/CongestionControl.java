@@ -24,8 +24,8 @@ import java.time.Duration;
  * <ul>
  * <li>The <b>size</b> of a message is halved when an answer is late, and grows linearly,
  * as in the congestion control of TCP. It recovers quickly while the master has no queue.
- * <li>The <b>window</b> is two messages of this size. A distant master receives the same
- * amount in up to 64 smaller messages, so that no request waits for an earlier answer.
+ * <li>The <b>window</b> is two messages. A distant master receives up to 64, as long as
+ * they have fewer keys than two full ones, so that requests rarely wait for an answer.
  * </ul>
  * Delaying renewals does not reduce their number. Urgent requests therefore ignore the
  * reduced size, and messages that are full of them do not count for a distant master.
@@ -49,6 +49,7 @@ final class CongestionControl {
 
 	private final long nodeTimeout;
 
+	/** The size of a message. */
 	private int nonUrgentKeyLimit = RequestQueue.MAX_KEYS_PER_MESSAGE;
 
 	/** The timely answers since the size was last changed. */
@@ -57,6 +58,7 @@ final class CongestionControl {
 	/** The usual round trip in nanoseconds, which a lasting queue raises; at first 0. */
 	private long latency;
 
+	/** Unlike the latency, this reveals a lasting queue. */
 	private long fastestRoundTrip = Long.MAX_VALUE;
 
 	CongestionControl(Duration nodeTimeout) {
@@ -97,16 +99,17 @@ final class CongestionControl {
 		this.fastestRoundTrip = Math.min(this.fastestRoundTrip, roundTrip);
 		long former = (this.latency != 0) ? this.latency : roundTrip;
 		this.latency = Math.min(roundTrip, former + (roundTrip - former) / SMOOTHING_DIVISOR);
-		boolean noQueue = roundTrip - this.fastestRoundTrip < this.nodeTimeout / NO_QUEUE_DIVISOR;
 		// the delay of a short message is jitter, against which a smaller size is useless
-		boolean tooLong = keys >= this.nonUrgentKeyLimit && processing - this.latency > this.nodeTimeout / 2;
-		if (tooLong || processing > this.nodeTimeout) {
+		boolean fullAndSlow = keys >= this.nonUrgentKeyLimit && processing - this.latency > this.nodeTimeout / 2;
+		if (fullAndSlow || processing > this.nodeTimeout) {
 			slowDown();
+			return;
 		}
-		else if (this.nonUrgentKeyLimit < RequestQueue.MAX_KEYS_PER_MESSAGE
-				&& (noQueue || ++this.answers >= this.nonUrgentKeyLimit)) {
+		this.answers++;
+		boolean noQueue = roundTrip - this.fastestRoundTrip < this.nodeTimeout / NO_QUEUE_DIVISOR;
+		if (noQueue || this.answers >= this.nonUrgentKeyLimit) {
+			this.nonUrgentKeyLimit = Math.min(this.nonUrgentKeyLimit + 1, RequestQueue.MAX_KEYS_PER_MESSAGE);
 			this.answers = 0;
-			this.nonUrgentKeyLimit++;
 		}
 	}
 

@@ -200,7 +200,7 @@ final class MasterChannel {
 	private boolean isWindowOpen() {
 		int keys = 0;
 		for (Message message : this.unanswered) {
-			keys += message.windowKeys;
+			keys += message.fullOfUrgent ? 0 : message.keys;
 		}
 		return this.congestion.isWindowOpen(this.unanswered.size(), keys, this.waiting);
 	}
@@ -218,7 +218,7 @@ final class MasterChannel {
 		}
 		long now = this.awakeClock.at(this.clocks.nanoTime());
 		if (message.answered) {
-			this.congestion.answered(message.windowKeys, now - message.awakeAtSending, now - message.timeoutStart);
+			this.congestion.answered(message.keys, now - message.awakeAtSending, now - message.timeoutStart);
 		}
 		boolean first = (this.unanswered.peek() == message);
 		this.unanswered.remove(message);
@@ -288,8 +288,9 @@ final class MasterChannel {
 
 		private final List<Request<?>> requests;
 
-		/** Its number of keys, or zero if it is full of urgent requests. */
-		private final int windowKeys;
+		private final int keys;
+
+		private final boolean fullOfUrgent;
 
 		/** By the monotonic clock. */
 		private final long sent;
@@ -305,7 +306,8 @@ final class MasterChannel {
 
 		Message(List<Request<?>> requests, boolean fullOfUrgent, long sent) {
 			this.requests = requests;
-			this.windowKeys = fullOfUrgent ? 0 : requests.stream().mapToInt((request) -> request.keys).sum();
+			this.keys = requests.stream().mapToInt((request) -> request.keys).sum();
+			this.fullOfUrgent = fullOfUrgent;
 			this.sent = sent;
 			this.awakeAtSending = MasterChannel.this.awakeClock.at(sent);
 			this.timeoutStart = this.awakeAtSending;
