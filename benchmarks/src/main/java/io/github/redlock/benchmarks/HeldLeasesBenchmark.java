@@ -19,6 +19,7 @@ package io.github.redlock.benchmarks;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -68,6 +69,7 @@ public final class HeldLeasesBenchmark {
 			TimeUnit.SECONDS.sleep(seconds);
 			List<Lease> valid = leases.stream().filter(Lease::isValid).toList();
 			System.out.printf("after another %d s: %,d valid, %,d lost%n", seconds, valid.size(), lost.get());
+			valid.stream().map(Lease::closeAsync).toList().forEach(CompletableFuture::join);
 		}
 	}
 
