@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.Recovering;
 import io.github.redlock.quorum.master.LockRequest;
@@ -91,8 +90,7 @@ final class LeaseKeeper {
 
 	void begin() {
 		// otherwise, a lease on a bare majority would depend on each of its masters
-		this.round.allReplies()
-			.thenRun(() -> this.round.replies().masters(AcquireReply::isRefusal).forEach(this::repair));
+		this.round.handleRefusals(this::repair);
 		if (this.lease.options().renew()) {
 			scheduleRenewal(interval().minus(this.lease.grant().validSince().until(this.quorum.clocks().now())));
 		}

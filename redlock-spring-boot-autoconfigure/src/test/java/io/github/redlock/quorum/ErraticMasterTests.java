@@ -102,6 +102,18 @@ class ErraticMasterTests {
 		assertThat(this.world.renewals() - before).as("to two masters, every 160 ms").isGreaterThan(50);
 	}
 
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 80 })
+	void masterThatRefusesAnAcquisitionReceivesTheLockWithoutARenewal(int latencyMillis) {
+		QuorumLocks locks = this.world.process();
+		this.world.queueCrashedProcess("a");
+		this.world.slowDownMaster(Duration.ofMillis(latencyMillis));
+		assertThat(locks.acquireAsync(List.of("a"), ONCE.withRenew(false))).isCompleted();
+		this.world.forgetLock("a");
+		this.world.run(Duration.ofSeconds(1));
+		assertThat(this.world.holder("a")).isNotNull();
+	}
+
 	@Test
 	void masterThatRefusesRenewalsLateReceivesTheLockAgain() {
 		Lease lease = this.world.process().acquireAsync(List.of("a"), ONCE).join();

@@ -20,10 +20,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
+import io.github.redlock.quorum.master.AcquireReply.Unknown;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.time.Durations;
@@ -61,6 +63,9 @@ public final class Round {
 
 	/** By the index of the master. */
 	private final List<Claim> claims = new ArrayList<>();
+
+	private Consumer<Master> onLateRefusal = (master) -> {
+	};
 
 	/** Whether further replies can change the verdict. */
 	private boolean voting = true;
@@ -100,9 +105,13 @@ public final class Round {
 	 */
 	void replied(Master master, AcquireReply reply) {
 		boolean vote = this.voting && this.replies.of(master) == null;
+		boolean lateRefusal = this.replies.of(master) instanceof Unknown && reply.isRefusal();
 		this.replies.set(master, reply);
 		if (vote) {
 			assess();
+		}
+		else if (lateRefusal) {
+			this.onLateRefusal.accept(master);
 		}
 		if (this.replies.missing() == 0) {
 			this.allReplies.complete(null);
@@ -195,6 +204,17 @@ public final class Round {
 
 	private QuorumCall release(boolean stayQueued) {
 		return new QuorumCall(this.quorum, (master, answer) -> claim(master).release(stayQueued, answer));
+	}
+
+	/**
+	 * Set the only handler of refusals. Once all masters have answered or timed out, it
+	 * receives those so far, and then those that arrive after their timeout.
+	 */
+	public void handleRefusals(Consumer<Master> handler) {
+		this.allReplies.thenRun(() -> {
+			this.onLateRefusal = handler;
+			this.replies.masters(AcquireReply::isRefusal).forEach(handler);
+		});
 	}
 
 	/**
