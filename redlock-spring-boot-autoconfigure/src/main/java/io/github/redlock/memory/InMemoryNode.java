@@ -116,6 +116,11 @@ final class InMemoryNode implements LockNode {
 	}
 
 	@Override
+	public CompletionStage<Integer> rejoinQueues(LockRequest request) {
+		return locked(() -> table.rejoinQueues(prefixed(request)));
+	}
+
+	@Override
 	public CompletionStage<Boolean> breakLock(String key) {
 		return locked(() -> table.breakLock(this.keyPrefix + key));
 	}

@@ -165,6 +165,18 @@ public final class LockTable {
 		return released;
 	}
 
+	public int rejoinQueues(LockRequest request) {
+		if (request.keys().stream().allMatch((key) -> waiting(key).isEmpty())) {
+			return 0;
+		}
+		int ahead = 0;
+		for (String key : request.keys()) {
+			queue(key).enter(request.process(), request.ticket(), this.clock.getAsLong());
+			ahead = Math.max(ahead, waiting(key).indexOf(request.process()));
+		}
+		return ahead;
+	}
+
 	public boolean breakLock(String key) {
 		boolean held = isHeld(key);
 		this.locks.remove(key);

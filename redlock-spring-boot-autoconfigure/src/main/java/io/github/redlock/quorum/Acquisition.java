@@ -18,13 +18,11 @@ package io.github.redlock.quorum;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import io.github.redlock.RedLockException;
 import io.github.redlock.quorum.master.AcquireReply;
-import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.queue.CallerQueues;
 import io.github.redlock.quorum.queue.RetrySchedule;
@@ -107,11 +105,7 @@ final class Acquisition implements CallerQueues.Caller {
 		this.retries = new RetrySchedule(this.quorum, context.announcements(), context.random(), keys,
 				() -> orFail(this::awaitLimiter));
 		this.observation = context.observer().acquiring(keys, options);
-		this.result.whenComplete((held, failure) -> {
-			if (this.result.isCancelled()) {
-				this.quorum.loop().executeForCaller(() -> fail(failure));
-			}
-		});
+		Futures.onCancel(this.result, (failure) -> this.quorum.loop().executeForCaller(() -> fail(failure)));
 	}
 
 	// any thread may cancel it
@@ -127,6 +121,10 @@ final class Acquisition implements CallerQueues.Caller {
 	@Override
 	public RetrySchedule retries() {
 		return this.retries;
+	}
+
+	@Nullable Round lossToReport() {
+		return this.lossToReport;
 	}
 
 	void begin() {
@@ -165,18 +163,22 @@ final class Acquisition implements CallerQueues.Caller {
 		}
 	}
 
+	// the exception should name the holder, which the first caller may not know yet
 	private void queueingTimedOut() {
-		lostRoundAhead().ifPresentOrElse(this::giveUp,
-				() -> fail(LockFailures.busyHere(this.keys, elapsed(), this.context)));
+		CompletableFuture<?> holderKnown = this.context.askForHolderOf(this.keys);
+		if (holderKnown.isDone()) {
+			giveUpBehindOthers();
+			return;
+		}
+		this.currentWait = this.quorum.loop().scheduleForCaller(this::giveUpBehindOthers, this.quorum.callTimeout());
+		holderKnown.thenRunAsync(this::giveUpBehindOthers, this.quorum.loop()::executeForCaller);
 	}
 
-	// only the first caller asks the masters, so it alone knows of a holder or an outage
-	private Optional<Round> lostRoundAhead() {
-		return this.keys.stream()
-			.flatMap((key) -> this.context.callers().first(key).map((first) -> first.lossToReport).stream())
-			.distinct()
-			.filter((lost) -> lost.lossAppliesTo(this.keys))
-			.findFirst();
+	private void giveUpBehindOthers() {
+		if (!this.doneWaiting && !this.context.callers().isFirst(this)) {
+			this.context.lostRoundOn(this.keys)
+				.ifPresentOrElse(this::giveUp, () -> fail(LockFailures.busyHere(this.keys, elapsed(), this.context)));
+		}
 	}
 
 	private void becameFirst() {
@@ -218,15 +220,19 @@ final class Acquisition implements CallerQueues.Caller {
 		if (this.round != null) {
 			this.largestToken = Math.max(this.largestToken, this.round.replies().max(AcquireReply::token));
 		}
-		this.ticket = (this.ticket != 0) ? this.ticket : this.context.tickets().next();
-		int tokens = (this.hasQueued || hasSuccessor()) ? Grant.MAX_BATCH_SIZE : 1;
-		LockRequest request = new LockRequest(this.keys, this.context.newOwner(), this.lease, this.ticket, tokens);
+		int tokens = (this.hasQueued || this.context.callers().successor(this) != null) ? Grant.MAX_BATCH_SIZE : 1;
+		LockRequest request = newRequest(tokens);
 		Moment now = this.quorum.clocks().now();
 		long time = this.quorum.agreedTime();
 		long proposal = (time != 0) ? Math.max(time, this.largestToken + tokens) : 0;
 		this.rounds++;
 		this.round = new Round(this.quorum, request, now, proposal, this.retries.maxBackOff());
 		return this.round;
+	}
+
+	private LockRequest newRequest(int tokens) {
+		this.ticket = (this.ticket != 0) ? this.ticket : this.context.tickets().next();
+		return new LockRequest(this.keys, this.context.newOwner(), this.lease, this.ticket, tokens);
 	}
 
 	private void roundDecided(Round decided, Verdict verdict) {
@@ -265,13 +271,11 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	private boolean mayWinSoon(Round lost) {
-		Verdict verdict = lost.verdict().join();
 		if (lost.replies().isReservedForBlockedProcess()) {
 			// if that process does not wait either, it leaves within one call
 			return this.rounds == 1 || elapsed().compareTo(this.quorum.callTimeout()) < 0;
 		}
-		return verdict == Verdict.RESERVED || verdict == Verdict.MASTERS_UNSETTLED || verdict == Verdict.CLOCKS_DIFFER
-				|| (verdict.isContended() && lost.replies().isPartlyGranted());
+		return lost.isLossTransient();
 	}
 
 	private void giveUp(Round lost) {
@@ -316,7 +320,8 @@ final class Acquisition implements CallerQueues.Caller {
 		Acquisition successor = this.context.callers().successor(this);
 		// with several keys, one caller after the other could block the free ones forever
 		if (successor == null || this.keys.size() > 1) {
-			leaveMasterQueues();
+			LockRequest request = newRequest(1);
+			this.quorum.masters().forEach((master) -> master.leaveQueues(request));
 		}
 		else {
 			successor.ticket = this.ticket;
@@ -337,11 +342,6 @@ final class Acquisition implements CallerQueues.Caller {
 		}
 	}
 
-	private void leaveMasterQueues() {
-		LockRequest request = new LockRequest(this.keys, this.context.newOwner(), this.lease, this.ticket, 1);
-		this.quorum.masters().forEach((master) -> master.leaveQueues(request));
-	}
-
 	/**
 	 * Leave the queues of this process, and let the next callers ask the masters.
 	 */
@@ -354,15 +354,15 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	/**
-	 * Leave, but let a successor wait for the release. If its request travelled with the
-	 * release, the lock would never be free for foreign holders, which do not queue.
+	 * After a release, let the successor queue behind the processes that are waiting.
 	 */
-	void leaveAfter(CompletableFuture<Void> release) {
-		(hasSuccessor() ? release : Futures.done()).whenComplete((released, failure) -> leave());
-	}
-
-	private boolean hasSuccessor() {
-		return this.context.callers().successor(this) != null;
+	void endBatch() {
+		Acquisition next = this.context.callers().successor(this);
+		if (next != null) {
+			this.context.callers().leave(this);
+			next.currentWait.cancel();
+			next.orFail(() -> next.retries.rejoin(next.newRequest(1), next.timeLeft()));
+		}
 	}
 
 	/**
@@ -381,8 +381,7 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	@Nullable LockWaiter waiter() {
-		Busy holder = lostRoundAhead().map(Round::holder).orElse(null);
-		return this.doneWaiting ? null : LockWaiter.of(this.options.name(), this.keys, elapsed(), holder, this.context);
+		return this.doneWaiting ? null : LockWaiter.of(this.options.name(), this.keys, elapsed(), this.context);
 	}
 
 	private Duration timeLeft() {

@@ -20,12 +20,17 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 import io.github.redlock.quorum.queue.Announcements;
 import io.github.redlock.quorum.queue.CallerQueues;
 import io.github.redlock.quorum.queue.Tickets;
 import io.github.redlock.quorum.round.Quorum;
+import io.github.redlock.quorum.round.Round;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,13 +64,32 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 	 * @return the time, or {@code null} if there is no valid one
 	 */
 	@Nullable Duration remainingOfLeaseOn(List<String> keys) {
-		return keys.stream()
-			.flatMap((key) -> this.callers.first(key).map(Acquisition::result).stream())
+		return firstCallers(keys).map(Acquisition::result)
 			.filter((result) -> result.isDone() && !result.isCompletedExceptionally())
 			.map((result) -> result.join().remaining())
 			.filter((remaining) -> !remaining.isZero())
 			.findFirst()
 			.orElse(null);
+	}
+
+	/**
+	 * Return a round that explains why keys cannot be acquired. Only the first caller of
+	 * a key asks the masters, so it alone knows of a holder or an outage.
+	 */
+	Optional<Round> lostRoundOn(List<String> keys) {
+		return firstCallers(keys).map(Acquisition::lossToReport)
+			.filter(Objects::nonNull)
+			.filter((lost) -> lost.lossAppliesTo(keys))
+			.findFirst();
+	}
+
+	CompletableFuture<?> askForHolderOf(List<String> keys) {
+		return CompletableFuture
+			.allOf(firstCallers(keys).map((first) -> first.retries().askForHolder()).toArray(CompletableFuture[]::new));
+	}
+
+	private Stream<Acquisition> firstCallers(List<String> keys) {
+		return keys.stream().flatMap((key) -> this.callers.first(key).stream()).distinct();
 	}
 
 	/**

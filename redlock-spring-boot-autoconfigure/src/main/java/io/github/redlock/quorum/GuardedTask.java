@@ -159,11 +159,7 @@ final class GuardedTask {
 				stage = Objects.requireNonNull(task.apply(lease), () -> "The task under the lock on " + lease.keys()
 						+ " must not return null instead of a CompletionStage");
 			}
-			result.whenComplete((value, failure) -> {
-				if (result.isCancelled()) {
-					cancel(stage);
-				}
-			});
+			Futures.onCancel(result, (failure) -> cancel(stage));
 			stage.whenComplete((value, failure) -> closeAsync(result, value, failure));
 		}
 		catch (Throwable ex) {

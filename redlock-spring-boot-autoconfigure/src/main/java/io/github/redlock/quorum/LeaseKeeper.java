@@ -277,12 +277,17 @@ final class LeaseKeeper {
 		}
 		finally {
 			this.released = confirmed;
-			this.caller.leaveAfter(confirmed);
+			this.caller.leave();
 		}
 	}
 
 	private CompletableFuture<Void> passOnOrRelease() {
-		return this.caller.passOn(this.lease.grant()) ? Futures.done() : this.round.release().thenAccept(this::log);
+		if (this.caller.passOn(this.lease.grant())) {
+			return Futures.done();
+		}
+		CompletableFuture<Void> confirmed = this.round.release().thenAccept(this::log);
+		this.caller.endBatch();
+		return confirmed;
 	}
 
 	private void retainFor(Duration minimum) {

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.github.redlock.quorum.master.AcquireReply.Busy;
+import io.github.redlock.quorum.round.Round;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 public record LockWaiter(@Nullable String name, List<String> keys, Duration since, @Nullable String holder,
 		@Nullable Duration remaining, @Nullable Integer othersWaiting) {
 
-	static LockWaiter of(@Nullable String name, List<String> keys, Duration since, @Nullable Busy holder,
-			AcquisitionContext context) {
+	static LockWaiter of(@Nullable String name, List<String> keys, Duration since, AcquisitionContext context) {
+		Busy holder = context.lostRoundOn(keys).map(Round::holder).orElse(null);
 		if (holder != null) {
 			return new LockWaiter(name, keys, since, holder.instance(), holder.remaining(), holder.queue().others());
 		}

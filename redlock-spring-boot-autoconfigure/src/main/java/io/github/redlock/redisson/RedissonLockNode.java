@@ -237,6 +237,12 @@ final class RedissonLockNode implements LockNode {
 	}
 
 	@Override
+	public CompletionStage<Integer> rejoinQueues(LockRequest request) {
+		return execute(new LockOperation<>("rejoin", request, new long[] { request.ticket() }, false,
+				(reply, answer) -> Integer.valueOf(reply)));
+	}
+
+	@Override
 	public CompletionStage<Boolean> breakLock(String key) {
 		return evaluate(LockScript.BREAK, List.of(this.keys.lock(key)), this.keys.channel(key));
 	}

@@ -349,6 +349,23 @@ local function slow_path(time)
     end
   end
 
+  -- Enters a process into the queues of locks that it has just released, unless all of them are empty.
+  -- Returns the largest number of processes that are ahead of it in any of them.
+  local function rejoin(first, last, process, ticket)
+    local queues, ahead = 0, 0
+    for i = first, last do
+      queues = queues + call('exists', 'redlock:queue:' .. KEYS[i])
+    end
+    if queues == 0 then
+      return 0
+    end
+    for i = first, last do
+      enter_queue(KEYS[i], process, ticket)
+      ahead = math.max(ahead, call('zrank', 'redlock:queue:' .. KEYS[i], process))
+    end
+    return ahead
+  end
+
   -- Executes any other operation, which requires that the owner still holds all locks. Returns 1 if it does, 0 if nothing was changed, or
   -- '-' if a renewal does not count.
   local function update(name, first, last, owner, ...)
@@ -395,7 +412,7 @@ local function slow_path(time)
     return 1
   end
 
-  return {abstention = abstention, is_owner = is_owner, contend = contend, update_queue = update_queue, update = update}
+  return {abstention = abstention, is_owner = is_owner, contend = contend, update_queue = update_queue, rejoin = rejoin, update = update}
 end
 
 -- Acquires all locks or none. A lease of 0 ms only inspects them.
@@ -504,6 +521,8 @@ while position <= #ARGV[1] do
     end
   elseif name == 'release' then
     succeeded, reply = pcall(release, slow_path, first, last, owner, arg1, arg2, arg3, arg4)
+  elseif name == 'rejoin' then
+    succeeded, reply = pcall(slow_path().rejoin, first, last, string.sub(owner, 1, 8), arg1)
   else
     update = update or slow_path().update
     succeeded, reply = pcall(update, name, first, last, owner, arg1, arg2)

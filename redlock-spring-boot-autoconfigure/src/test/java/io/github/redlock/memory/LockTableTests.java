@@ -197,6 +197,18 @@ class LockTableTests {
 	}
 
 	@Test
+	void processRejoinsTheQueuesOnlyIfOthersWait() {
+		assertThat(this.table.rejoinQueues(BOTH)).isZero();
+		assertThat(this.table.waiting("key")).isEmpty();
+		LockRequest holder = ask("holder--", 1);
+		ask("first---", 10);
+		ask("second--", 20);
+		this.table.release(holder, 0, false);
+		assertThat(this.table.rejoinQueues(holder.withTicket(30))).isEqualTo(2);
+		assertThat(this.table.waiting("key")).containsExactly("first---", "second--", "holder--");
+	}
+
+	@Test
 	void waiterForSeveralKeysLosesAFreeOneIfItStopsAsking() {
 		ask("holder", 1);
 		acquire(BOTH);
@@ -394,6 +406,10 @@ class LockTableTests {
 				this.table.release(request, 0, false);
 				this.last = "left";
 				return "left";
+			}
+			if (this.random.nextInt(6) == 0) {
+				this.last = "behind " + await(this.master.rejoinQueues(request));
+				return "behind " + this.table.rejoinQueues(request);
 			}
 			return acquire(request);
 		}

@@ -48,7 +48,7 @@ class ContentionTests {
 	private int done;
 
 	@Test
-	void processesAskAtMostThreeTimesForEachBatch() {
+	void processesAskOnceForEachBatch() {
 		List<QuorumLocks> processes = IntStream.range(0, 4).mapToObj((i) -> this.world.process()).toList();
 		int callers = BATCHES * Grant.MAX_BATCH_SIZE;
 		for (int i = 0; i < callers; i++) {
@@ -56,7 +56,7 @@ class ContentionTests {
 		}
 		this.world.run(WORK.multipliedBy(callers).plusMillis(10));
 		assertThat(this.done).isEqualTo(callers);
-		assertThat(this.world.requests()).isBetween(BATCHES, 3 * BATCHES + 4 * processes.size());
+		assertThat(this.world.requests()).isBetween(BATCHES, BATCHES + 4 * processes.size());
 	}
 
 	@Test

@@ -370,6 +370,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 			}
 			case "release" -> CompletableFuture.completedStage(
 					table.release((LockRequest) arguments[0], (Integer) arguments[1], (Boolean) arguments[2]));
+			case "rejoinQueues" -> CompletableFuture.completedStage(table.rejoinQueues((LockRequest) arguments[0]));
 			case "breakLock" -> CompletableFuture.completedStage(table.breakLock((String) arguments[0]));
 			case "subscribe" -> subscribe(table, arguments);
 			default -> InvocationHandler.invokeDefault(proxy, method, arguments);

@@ -369,9 +369,10 @@ class QueueTests implements InvocationHandler, Clocks {
 		this.released = new CompletableFuture<>();
 		this.calls.clear();
 		first.closeAsync();
-		assertThat(this.calls).containsExactly("release");
+		assertThat(this.calls).containsExactly("release", "rejoinQueues");
 		this.released.complete(true);
 		assertThat(second).isCompleted();
+		assertThat(this.calls).as("nobody else waits").doesNotContain("subscribe");
 	}
 
 	@Test
@@ -490,6 +491,7 @@ class QueueTests implements InvocationHandler, Clocks {
 				yield this.answered.thenApply((now) -> new TimedReply(reply(), this.nanos / 1000));
 			}
 			case "release" -> this.released;
+			case "rejoinQueues" -> this.released.thenApply((held) -> 0);
 			case "ping", "breakLock", "confirm", "extend" -> CompletableFuture.completedStage(true);
 			case "subscribe" -> subscribe(arguments);
 			default -> throw new UnsupportedOperationException(method.getName());

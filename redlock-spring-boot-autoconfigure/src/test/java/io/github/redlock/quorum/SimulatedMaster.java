@@ -523,6 +523,14 @@ final class SimulatedMaster {
 		});
 	}
 
+	int rejoinQueues(LockRequest request) {
+		int ahead = this.table.rejoinQueues(request);
+		if (this.table.waiting(request.keys().get(0)).contains(request.process())) {
+			this.promises.queued(request, this);
+		}
+		return ahead;
+	}
+
 	/**
 	 * Release the lock of a client that knows nothing of the queues.
 	 * @param request the request

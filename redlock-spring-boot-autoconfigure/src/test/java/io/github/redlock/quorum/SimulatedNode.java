@@ -181,6 +181,11 @@ final class SimulatedNode implements LockNode {
 	}
 
 	@Override
+	public CompletionStage<Integer> rejoinQueues(LockRequest request) {
+		return send(() -> this.master.rejoinQueues(request));
+	}
+
+	@Override
 	public CompletionStage<Boolean> breakLock(String key) {
 		throw new UnsupportedOperationException("nobody breaks locks here");
 	}

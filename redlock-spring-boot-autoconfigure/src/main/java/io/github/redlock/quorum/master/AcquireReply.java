@@ -17,8 +17,11 @@
 package io.github.redlock.quorum.master;
 
 import java.time.Duration;
+import java.util.concurrent.TimeoutException;
 
+import io.github.redlock.quorum.master.MasterChannel.NotSentException;
 import io.github.redlock.quorum.master.MasterStatus.Condition;
+import io.github.redlock.quorum.time.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +66,22 @@ public sealed interface AcquireReply {
 	 */
 	default boolean showsState() {
 		return !(this instanceof Unknown || this instanceof NotAsked);
+	}
+
+	/**
+	 * Describe a request that has failed, or was not sent.
+	 */
+	static AcquireReply of(Throwable failure) {
+		String reason = OutageLogger.describe(failure);
+		if (failure instanceof NotSentException notSent) {
+			return new NotAsked(reason, notSent.silence);
+		}
+		if (failure instanceof TimeoutException) {
+			return new Unknown(reason, Condition.HUNG);
+		}
+		return (Futures.unwrap(failure) instanceof ErrorReplyException error)
+				? new Unknown("failed: " + reason, Condition.FAILING, !error.isWriteRejected())
+				: new Unknown("failed: " + reason, Condition.UNREACHABLE);
 	}
 
 	/**

@@ -141,6 +141,13 @@ public interface LockNode {
 	CompletionStage<Boolean> release(LockRequest request, int unanswered, boolean stayQueued);
 
 	/**
+	 * Enter the queues of keys that this process has just released, unless all of them
+	 * are empty.
+	 * @return the largest number of processes that are ahead in any of the queues
+	 */
+	CompletionStage<Integer> rejoinQueues(LockRequest request);
+
+	/**
 	 * Remove a key regardless of its owner, and announce that as a release.
 	 * @return whether the key existed
 	 */

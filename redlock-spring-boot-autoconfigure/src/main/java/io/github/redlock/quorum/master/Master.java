@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
@@ -29,14 +28,10 @@ import java.util.function.Supplier;
 
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.NewMaster;
-import io.github.redlock.quorum.master.AcquireReply.NotAsked;
-import io.github.redlock.quorum.master.AcquireReply.Unknown;
 import io.github.redlock.quorum.master.MasterChannel.NotSentException;
-import io.github.redlock.quorum.master.MasterStatus.Condition;
 import io.github.redlock.quorum.master.RequestQueue.Priority;
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
-import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * The callback of a request runs later on the event loop, with the answer or after a
  * timeout of the {@link MasterChannel}. If the answer is late, it runs a second time. A
- * callback for yes or no receives {@code null} if there is no usable answer.
+ * callback for a plain value receives {@code null} if there is no usable answer.
  */
 public final class Master implements MasterChannel.Listener {
 
@@ -159,12 +154,12 @@ public final class Master implements MasterChannel.Listener {
 	}
 
 	public void confirm(LockRequest request, long token, Consumer<@Nullable Boolean> callback) {
-		sendUnlessSuspended(Priority.URGENT, request, () -> this.node.confirm(request, token), yesOrNo(callback));
+		sendUnlessSuspended(Priority.URGENT, request, () -> this.node.confirm(request, token), orNull(callback));
 	}
 
 	public Withdrawal extend(LockRequest request, Consumer<@Nullable Boolean> callback) {
 		return sendUnlessSuspended(Priority.URGENT, request, () -> this.node.extend(withClockMargin(request)),
-				yesOrNo(callback));
+				orNull(callback));
 	}
 
 	/**
@@ -181,12 +176,16 @@ public final class Master implements MasterChannel.Listener {
 				});
 	}
 
+	public void rejoinQueues(LockRequest request, Consumer<@Nullable Integer> callback) {
+		sendUnlessSuspended(Priority.RELEASE, request, () -> this.node.rejoinQueues(request), orNull(callback));
+	}
+
 	/**
 	 * Remove this process from the queues of a lock. Under load, the request may be
 	 * dropped: the master also removes a process that misses its reservation.
 	 */
 	public void leaveQueues(LockRequest request) {
-		sendUnlessSuspended(Priority.BACKGROUND, request, () -> this.node.release(request, 0, false), yesOrNo(IGNORED));
+		sendUnlessSuspended(Priority.BACKGROUND, request, () -> this.node.release(request, 0, false), orNull(IGNORED));
 	}
 
 	/**
@@ -215,7 +214,7 @@ public final class Master implements MasterChannel.Listener {
 	}
 
 	void sendUrgent(Supplier<CompletionStage<Boolean>> operation, Consumer<@Nullable Boolean> callback) {
-		this.channel.send(Priority.URGENT, NO_LOCK, operation, yesOrNo(callback));
+		this.channel.send(Priority.URGENT, NO_LOCK, operation, orNull(callback));
 	}
 
 	private <T> Withdrawal sendUnlessSuspended(Priority priority, LockRequest request,
@@ -233,26 +232,13 @@ public final class Master implements MasterChannel.Listener {
 		return request.withLease(request.lease().plus(this.nodeTimeout));
 	}
 
-	private static BiConsumer<@Nullable Boolean, @Nullable Throwable> yesOrNo(Consumer<@Nullable Boolean> callback) {
+	private static <T> BiConsumer<@Nullable T, @Nullable Throwable> orNull(Consumer<@Nullable T> callback) {
 		return (answer, failure) -> callback.accept(answer);
 	}
 
 	private BiConsumer<@Nullable TimedReply, @Nullable Throwable> vote(Consumer<AcquireReply> callback) {
-		return (timed, failure) -> callback.accept(
-				(timed != null) ? this.votingRight.counted(timed.reply()) : toReply(Objects.requireNonNull(failure)));
-	}
-
-	private static AcquireReply toReply(Throwable failure) {
-		String reason = OutageLogger.describe(failure);
-		if (failure instanceof NotSentException notSent) {
-			return new NotAsked(reason, notSent.silence);
-		}
-		if (failure instanceof TimeoutException) {
-			return new Unknown(reason, Condition.HUNG);
-		}
-		return (Futures.unwrap(failure) instanceof ErrorReplyException error)
-				? new Unknown("failed: " + reason, Condition.FAILING, !error.isWriteRejected())
-				: new Unknown("failed: " + reason, Condition.UNREACHABLE);
+		return (timed, failure) -> callback.accept((timed != null) ? this.votingRight.counted(timed.reply())
+				: AcquireReply.of(Objects.requireNonNull(failure)));
 	}
 
 	@Override

@@ -19,15 +19,19 @@ package io.github.redlock.quorum.queue;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 import io.github.redlock.quorum.master.AcquireReply.Granted;
+import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Replies;
 import io.github.redlock.quorum.round.Verdict;
 import io.github.redlock.quorum.time.Durations;
+import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Timer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Schedules the rounds of an acquisition, one at a time. The next round begins after a
@@ -76,6 +80,9 @@ public final class RetrySchedule {
 
 	private State state = State.NOT_LISTENING;
 
+	/** Incomplete from a {@link #rejoin} until a round has shown who holds the lock. */
+	private CompletableFuture<@Nullable Void> holderKnown = Futures.done();
+
 	private Timer.Cancellable foreignReleases = Timer.Cancellable.NONE;
 
 	private Timer.Cancellable pauseTimer = Timer.Cancellable.NONE;
@@ -120,6 +127,44 @@ public final class RetrySchedule {
 	}
 
 	/**
+	 * Schedule the first round right after this process has released the lock. It enters
+	 * the queues in the message of the release, and the replies count as announcements. A
+	 * round would only delay the process that is next.
+	 * @param longest the maximum pause before the round
+	 */
+	public void rejoin(LockRequest request, Duration longest) {
+		if (this.announcements.hadForeignHolder(this.keys)) {
+			begin(longest);
+			return;
+		}
+		this.holderKnown = new CompletableFuture<>();
+		this.quorum.masters().forEach((master) -> master.rejoinQueues(request, (ahead) -> rejoined(master, ahead)));
+		awaitTurnFor(Durations.min(longest, POLL_INTERVAL));
+	}
+
+	private void rejoined(Master master, @Nullable Integer ahead) {
+		if (ahead == null) {
+			askWithin(this.quorum.nodeTimeout());
+			return;
+		}
+		if (ahead > 0) {
+			this.announcements.subscribe();
+		}
+		announced(master, ahead);
+	}
+
+	/**
+	 * Begin the round that a {@link #rejoin} has put off, since only it names the holder.
+	 * @return a future of its end, which is already complete if there is no such round
+	 */
+	public CompletableFuture<?> askForHolder() {
+		if (!this.holderKnown.isDone() && this.state == State.AWAITING_TURN) {
+			askWithin(Duration.ZERO);
+		}
+		return this.holderKnown;
+	}
+
+	/**
 	 * End the pause, and forget its announcements: the masters are about to be asked.
 	 */
 	public void roundBegins() {
@@ -135,6 +180,7 @@ public final class RetrySchedule {
 	 * @param longest the maximum pause before it
 	 */
 	public void retry(Verdict verdict, Replies replies, Duration longest) {
+		this.holderKnown.complete(null);
 		Duration expected = verdict.isHeldOrReserved() ? replies.majorityFreeAfter() : randomBackOff();
 		this.backOffAttempts = verdict.isHeldOrReserved() ? 0 : this.backOffAttempts + 1;
 		boolean renewed = (verdict == Verdict.BUSY) && expiryHasMoved(expected);
@@ -242,6 +288,7 @@ public final class RetrySchedule {
 	 * Begin no further round.
 	 */
 	public void end() {
+		this.holderKnown.complete(null);
 		this.state = State.NOT_LISTENING;
 		this.pauseTimer.cancel();
 		if (this.foreignReleases != Timer.Cancellable.NONE) {

@@ -150,7 +150,7 @@ public final class Replies {
 	 * Return whether some masters have granted the lock, and no other owner is known to
 	 * hold it on a majority. The next round may then win.
 	 */
-	public boolean isPartlyGranted() {
+	boolean isPartlyGranted() {
 		return granted() > 0 && !isMajority(heldByOneOwner());
 	}
 

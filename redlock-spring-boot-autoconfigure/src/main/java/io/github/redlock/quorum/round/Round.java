@@ -239,6 +239,17 @@ public final class Round {
 	}
 
 	/**
+	 * Return whether this round was lost for a reason that may be gone in a moment.
+	 */
+	public boolean isLossTransient() {
+		return switch (this.verdict.join()) {
+			case RESERVED, MASTERS_UNSETTLED, CLOCKS_DIFFER -> true;
+			case BUSY, SPLIT -> this.replies.isPartlyGranted();
+			default -> false;
+		};
+	}
+
+	/**
 	 * Return the holder to which this round was lost, if a majority names it.
 	 */
 	public @Nullable Busy holder() {

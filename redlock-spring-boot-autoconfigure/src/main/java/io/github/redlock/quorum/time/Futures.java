@@ -24,6 +24,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +84,14 @@ public final class Futures {
 			Executor executor) {
 		return future.whenCompleteAsync((value, failure) -> {
 		}, executor);
+	}
+
+	public static void onCancel(CompletableFuture<?> future, Consumer<Throwable> action) {
+		future.whenComplete((value, failure) -> {
+			if (future.isCancelled()) {
+				action.accept(failure);
+			}
+		});
 	}
 
 	/**

@@ -23,12 +23,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.github.redlock.quorum.QuorumObserver;
+import io.github.redlock.quorum.master.ErrorReplyException;
 import io.github.redlock.quorum.master.LockNode;
+import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.QuorumSettings;
 import io.github.redlock.quorum.time.Clocks;
@@ -292,6 +295,37 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	@Test
+	void asksAtOnceIfAMajorityHasNobodyAheadAfterARelease() {
+		rejoin();
+		this.nodes.get(0).ahead.complete(0);
+		assertThat(this.asked).isZero();
+		this.nodes.get(2).ahead.complete(0);
+		assertThat(this.asked).isOne();
+	}
+
+	@Test
+	void leavesTimeToEachProcessAheadAfterARelease() {
+		rejoin();
+		this.nodes.forEach((node) -> node.ahead.complete(3));
+		assertThat(this.asked).isZero();
+		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT.multipliedBy(4));
+		announceAll(0);
+		assertThat(this.asked).isOne();
+	}
+
+	@Test
+	void asksSoonIfItCannotRejoinAQueue() {
+		rejoin();
+		this.nodes.get(0).ahead.completeExceptionally(new ErrorReplyException("OOM"));
+		assertThat(this.asked).isZero();
+		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT);
+	}
+
+	private void rejoin() {
+		schedule().rejoin(new LockRequest(KEYS, "this", LONG).withTicket(1), LONG);
+	}
+
+	@Test
 	void doesNotAskAfterItHasEnded() {
 		RetrySchedule waiting = refused();
 		waiting.end();
@@ -398,6 +432,8 @@ class WaitingBetweenRoundsTests implements Clocks {
 
 		private final List<Runnable> subscribed = new ArrayList<>();
 
+		private final CompletableFuture<Integer> ahead = new CompletableFuture<>();
+
 		private LockNode proxy() {
 			return (LockNode) Proxy.newProxyInstance(LockNode.class.getClassLoader(), new Class<?>[] { LockNode.class },
 					this);
@@ -405,7 +441,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 
 		@Override
 		@SuppressWarnings("unchecked")
-		public @Nullable Object invoke(Object proxy, Method method, @Nullable Object[] arguments) {
+		public @Nullable Object invoke(Object proxy, Method method, @Nullable Object[] arguments) throws Throwable {
 			if (method.getName().equals("subscribe")) {
 				this.subscribed.add((Runnable) arguments[1]);
 				this.listeners.add((ObjIntConsumer<String>) arguments[2]);
@@ -415,8 +451,11 @@ class WaitingBetweenRoundsTests implements Clocks {
 				this.releaseListeners.add((Runnable) arguments[1]);
 				return (Timer.Cancellable) () -> this.releaseListeners.remove((Runnable) arguments[1]);
 			}
-			if (method.getName().equals("setAgreedTime")) {
-				return null;
+			if (method.getName().equals("rejoinQueues")) {
+				return this.ahead;
+			}
+			if (method.isDefault()) {
+				return InvocationHandler.invokeDefault(proxy, method, arguments);
 			}
 			if (method.getName().equals("name")) {
 				return "master";

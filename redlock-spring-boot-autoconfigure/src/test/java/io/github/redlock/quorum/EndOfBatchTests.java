@@ -1,0 +1,151 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.quorum;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+import io.github.redlock.Lease;
+import io.github.redlock.LockBusyException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests for a process that releases a lock while another one of its callers waits.
+ */
+class EndOfBatchTests {
+
+	private static final List<String> KEYS = List.of("a");
+
+	private static final LockOptions PATIENT = new LockOptions(PausedWorld.LEASE, Duration.ofMinutes(1));
+
+	private final PausedWorld world = new PausedWorld();
+
+	private final QuorumLocks process = this.world.process();
+
+	private CompletableFuture<Lease> holder;
+
+	private CompletableFuture<Lease> successor;
+
+	// the process has to wait once, since a new subscription would cause an early round
+	@BeforeEach
+	void holdTheLockWithASuccessor() {
+		CompletableFuture<Lease> other = acquireElsewhere();
+		this.holder = this.process.acquireAsync(KEYS, PATIENT);
+		release(other);
+		this.successor = this.process.acquireAsync(KEYS, PATIENT);
+	}
+
+	@Test
+	void doesNotCompeteWithTheNextProcess() {
+		CompletableFuture<Lease> next = acquireElsewhere();
+		int requests = this.world.requests();
+		release(this.holder);
+		assertThat(next).isCompleted();
+		assertThat(this.world.requests()).isEqualTo(requests + 1);
+	}
+
+	@Test
+	void isAheadOfProcessesThatAskLater() {
+		CompletableFuture<Lease> next = acquireElsewhere();
+		release(this.holder);
+		CompletableFuture<Lease> later = acquireElsewhere();
+		release(next);
+		assertThat(this.successor).isCompleted();
+		assertThat(later).isNotDone();
+	}
+
+	@Test
+	void soonLearnsWhoHoldsTheLock() {
+		acquireElsewhere();
+		release(this.holder);
+		this.world.run(Duration.ofMillis(100));
+		assertThat(this.process.waiting()).singleElement().extracting(LockWaiter::remaining).isNotNull();
+	}
+
+	@Test
+	void callersThatGiveUpBeforeThatLearnItFromOneRound() {
+		acquireElsewhere();
+		release(this.holder);
+		int requests = this.world.requests();
+		this.world.slowDownMaster(Duration.ofMillis(1));
+		List<CompletableFuture<Lease>> attempts = Stream.generate(this::askOnce).limit(10_000).toList();
+		this.world.run(Duration.ofMillis(2));
+		assertThat(attempts).allSatisfy((attempt) -> assertThat(failureOf(attempt).getRemaining()).isNotNull());
+		assertThat(this.world.requests()).isEqualTo(requests + 1);
+		assertThat(this.successor).isNotDone();
+	}
+
+	@Test
+	void callerThatAwaitsThisRoundAsksItselfIfTheSuccessorIsCancelled() {
+		acquireElsewhere();
+		release(this.holder);
+		this.world.slowDownMaster(Duration.ofMillis(1));
+		CompletableFuture<Lease> attempt = askOnce();
+		this.successor.cancel(false);
+		this.world.run(Duration.ofMillis(10));
+		assertThat(failureOf(attempt).getRemaining()).isNotNull();
+	}
+
+	@Test
+	void removesACrashedProcessThatIsAhead() {
+		this.world.queueCrashedProcess("a");
+		this.world.run(Duration.ofMillis(1));
+		release(this.holder);
+		assertThat(this.successor).isNotDone();
+		this.world.run(Duration.ofMillis(151));
+		assertThat(this.successor).isCompleted();
+	}
+
+	@Test
+	void leavesTheQueueIfTheSuccessorIsCancelledBeforeItsFirstRound() {
+		CompletableFuture<Lease> next = acquireElsewhere();
+		release(this.holder);
+		this.successor.cancel(false);
+		release(next);
+		assertThat(acquireElsewhere()).isCompleted();
+	}
+
+	private CompletableFuture<Lease> askOnce() {
+		return this.process.acquireAsync(KEYS, PATIENT.withWaitFor(Duration.ZERO));
+	}
+
+	private static LockBusyException failureOf(CompletableFuture<Lease> attempt) {
+		assertThat(attempt).isCompletedExceptionally();
+		return (LockBusyException) attempt.handle((lease, failure) -> failure).join();
+	}
+
+	// time passes, so that the tickets differ
+	private CompletableFuture<Lease> acquireElsewhere() {
+		this.world.run(Duration.ofMillis(1));
+		CompletableFuture<Lease> lease = this.world.process().acquireAsync(KEYS, PATIENT);
+		this.world.run(Duration.ofMillis(1));
+		return lease;
+	}
+
+	private void release(CompletableFuture<Lease> lease) {
+		assertThat(lease).isCompleted();
+		lease.join().close();
+		// delivers the announcements
+		this.world.run(Duration.ofNanos(1));
+	}
+
+}
