@@ -109,7 +109,7 @@ final class Habits {
 		int few = this.world.random.nextInt(2);
 		return switch (this.setting) {
 			case CALM, MIXED -> 1 + few;
-			case DISTANT -> 1;
+			case DISTANT -> 1 + 2 * few;
 			case CROWDED -> CROWD * (2 + few);
 			case LOADED -> LOAD;
 			default -> 2 + few;
