@@ -118,9 +118,11 @@ final class Acquisition implements CallerQueues.Caller {
 		return this.keys;
 	}
 
+	// until its release is confirmed, a holder receives announcements for its successor
 	@Override
 	public RetrySchedule retries() {
-		return this.retries;
+		Acquisition next = this.succeeded ? successor() : null;
+		return (next != null && next.ticket != 0) ? next.retries : this.retries;
 	}
 
 	@Nullable Round lossToReport() {
@@ -152,26 +154,26 @@ final class Acquisition implements CallerQueues.Caller {
 	private void enterQueues() {
 		this.context.callers().enter(this);
 		if (this.context.callers().isFirst(this)) {
-			becameFirst();
+			this.retries.begin(timeLeft());
 		}
 		else if (this.options.waitFor().isZero()) {
-			queueingTimedOut();
+			endWaitBehindOthers();
 		}
 		else {
 			this.hasQueued = true;
-			this.currentWait = this.quorum.loop().scheduleForCaller(this::queueingTimedOut, timeLeft());
+			this.currentWait = this.quorum.loop().scheduleForCaller(this::endWaitBehindOthers, timeLeft());
 		}
 	}
 
 	// the exception should name the holder, which the first caller may not know yet
-	private void queueingTimedOut() {
-		CompletableFuture<?> holderKnown = this.context.askForHolderOf(this.keys);
-		if (holderKnown.isDone()) {
+	private void endWaitBehindOthers() {
+		CompletableFuture<?> roundsAhead = this.context.beginRoundsAheadOf(this);
+		if (roundsAhead.isDone()) {
 			giveUpBehindOthers();
 			return;
 		}
 		this.currentWait = this.quorum.loop().scheduleForCaller(this::giveUpBehindOthers, this.quorum.callTimeout());
-		holderKnown.thenRunAsync(this::giveUpBehindOthers, this.quorum.loop()::executeForCaller);
+		roundsAhead.thenRunAsync(this::giveUpBehindOthers, this.quorum.loop()::executeForCaller);
 	}
 
 	private void giveUpBehindOthers() {
@@ -179,11 +181,6 @@ final class Acquisition implements CallerQueues.Caller {
 			this.context.lostRoundOn(this.keys)
 				.ifPresentOrElse(this::giveUp, () -> fail(LockFailures.busyHere(this.keys, elapsed(), this.context)));
 		}
-	}
-
-	private void becameFirst() {
-		this.currentWait.cancel();
-		this.retries.begin(timeLeft());
 	}
 
 	// the limiter orders by time: a poll counts from now, or old waiters starve new ones
@@ -220,7 +217,7 @@ final class Acquisition implements CallerQueues.Caller {
 		if (this.round != null) {
 			this.largestToken = Math.max(this.largestToken, this.round.replies().max(AcquireReply::token));
 		}
-		int tokens = (this.hasQueued || this.context.callers().successor(this) != null) ? Grant.MAX_BATCH_SIZE : 1;
+		int tokens = (this.hasQueued || successor() != null) ? Grant.MAX_BATCH_SIZE : 1;
 		LockRequest request = newRequest(tokens);
 		Moment now = this.quorum.clocks().now();
 		long time = this.quorum.agreedTime();
@@ -317,7 +314,7 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	private void passOnTicket() {
-		Acquisition successor = this.context.callers().successor(this);
+		Acquisition successor = successor();
 		// with several keys, one caller after the other could block the free ones forever
 		if (successor == null || this.keys.size() > 1) {
 			LockRequest request = newRequest(1);
@@ -349,20 +346,28 @@ final class Acquisition implements CallerQueues.Caller {
 		for (Acquisition next : this.context.callers().leave(this)) {
 			// others may time out before the first round of the next caller is decided
 			next.lossToReport = this.lossToReport;
-			next.orFail(next::becameFirst);
+			next.currentWait.cancel();
+			next.orFail(() -> next.retries.begin(next.timeLeft()));
 		}
 	}
 
 	/**
-	 * After a release, let the successor queue behind the processes that are waiting.
+	 * Leave, but let a successor wait for the release. If its request travelled with the
+	 * release, the lock would never be free for foreign holders, which do not queue.
 	 */
-	void endBatch() {
-		Acquisition next = this.context.callers().successor(this);
+	void leaveAfter(CompletableFuture<Void> release) {
+		((successor() != null) ? release : Futures.done()).whenComplete((released, failure) -> leave());
+	}
+
+	void rejoinForSuccessor() {
+		Acquisition next = successor();
 		if (next != null) {
-			this.context.callers().leave(this);
-			next.currentWait.cancel();
-			next.orFail(() -> next.retries.rejoin(next.newRequest(1), next.timeLeft()));
+			next.orFail(() -> next.retries.rejoin(next.newRequest(1)));
 		}
+	}
+
+	private @Nullable Acquisition successor() {
+		return this.context.callers().successor(this);
 	}
 
 	/**
@@ -370,7 +375,7 @@ final class Acquisition implements CallerQueues.Caller {
 	 * @return {@code false} if there is none, or if it has to ask the masters
 	 */
 	boolean passOn(Grant grant) {
-		Acquisition next = this.context.callers().successor(this);
+		Acquisition next = successor();
 		Grant passed = (next != null) ? grant.next(next.lease, next.options.atLeast(), this.quorum) : null;
 		if (next == null || passed == null) {
 			return false;

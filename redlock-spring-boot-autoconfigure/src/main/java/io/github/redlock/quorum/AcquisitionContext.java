@@ -31,6 +31,7 @@ import io.github.redlock.quorum.queue.CallerQueues;
 import io.github.redlock.quorum.queue.Tickets;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Round;
+import io.github.redlock.quorum.time.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,9 +84,18 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 			.findFirst();
 	}
 
-	CompletableFuture<?> askForHolderOf(List<String> keys) {
-		return CompletableFuture
-			.allOf(firstCallers(keys).map((first) -> first.retries().askForHolder()).toArray(CompletableFuture[]::new));
+	/**
+	 * Begin the postponed rounds of the callers ahead, to learn who holds the lock.
+	 * @return a future of their end; already complete if there are none, or if the caller
+	 * is the first for one of its keys, which it must not block any longer
+	 */
+	CompletableFuture<?> beginRoundsAheadOf(Acquisition caller) {
+		List<Acquisition> ahead = firstCallers(caller.keys()).toList();
+		if (ahead.contains(caller)) {
+			return Futures.done();
+		}
+		return CompletableFuture.allOf(
+				ahead.stream().map((first) -> first.retries().beginPostponedRound()).toArray(CompletableFuture[]::new));
 	}
 
 	private Stream<Acquisition> firstCallers(List<String> keys) {

@@ -277,7 +277,7 @@ final class LeaseKeeper {
 		}
 		finally {
 			this.released = confirmed;
-			this.caller.leave();
+			this.caller.leaveAfter(confirmed);
 		}
 	}
 
@@ -286,7 +286,7 @@ final class LeaseKeeper {
 			return Futures.done();
 		}
 		CompletableFuture<Void> confirmed = this.round.release().thenAccept(this::log);
-		this.caller.endBatch();
+		this.caller.rejoinForSuccessor();
 		return confirmed;
 	}
 

@@ -37,6 +37,8 @@ class EndOfBatchTests {
 
 	private static final LockOptions PATIENT = new LockOptions(PausedWorld.LEASE, Duration.ofMinutes(1));
 
+	private static final LockOptions ONCE = PATIENT.withWaitFor(Duration.ZERO);
+
 	private final PausedWorld world = new PausedWorld();
 
 	private final QuorumLocks process = this.world.process();
@@ -74,6 +76,18 @@ class EndOfBatchTests {
 	}
 
 	@Test
+	void missesNoAnnouncementThatOvertakesTheReplyToItsRelease() {
+		CompletableFuture<Lease> next = acquireElsewhere();
+		this.world.slowDownMaster(Duration.ofMillis(1));
+		this.holder.join().closeAsync();
+		this.world.slowDownMaster(Duration.ZERO);
+		this.world.run(Duration.ofNanos(1));
+		release(next);
+		this.world.run(Duration.ofMillis(3));
+		assertThat(this.successor).isCompleted();
+	}
+
+	@Test
 	void soonLearnsWhoHoldsTheLock() {
 		acquireElsewhere();
 		release(this.holder);
@@ -106,6 +120,27 @@ class EndOfBatchTests {
 	}
 
 	@Test
+	void callerThatGivesUpBlocksNoOtherKey() {
+		acquireElsewhere();
+		release(this.holder);
+		this.world.slowDownMaster(Duration.ofMillis(1));
+		this.process.acquireAsync(List.of("a", "b"), ONCE);
+		CompletableFuture<Lease> free = this.process.acquireAsync(List.of("b"), ONCE);
+		this.world.run(Duration.ofMillis(10));
+		assertThat(free).isCompleted();
+	}
+
+	@Test
+	void leavesTheLockToForeignClientsUntilTheReleaseIsConfirmed() {
+		this.world.slowDownMaster(Duration.ofMillis(1));
+		release(this.holder);
+		askOnce();
+		assertThat(this.world.holder("a")).isNull();
+		this.world.run(Duration.ofMillis(3));
+		assertThat(this.successor).isCompleted();
+	}
+
+	@Test
 	void removesACrashedProcessThatIsAhead() {
 		this.world.queueCrashedProcess("a");
 		this.world.run(Duration.ofMillis(1));
@@ -125,7 +160,7 @@ class EndOfBatchTests {
 	}
 
 	private CompletableFuture<Lease> askOnce() {
-		return this.process.acquireAsync(KEYS, PATIENT.withWaitFor(Duration.ZERO));
+		return this.process.acquireAsync(KEYS, ONCE);
 	}
 
 	private static LockBusyException failureOf(CompletableFuture<Lease> attempt) {
@@ -143,7 +178,7 @@ class EndOfBatchTests {
 
 	private void release(CompletableFuture<Lease> lease) {
 		assertThat(lease).isCompleted();
-		lease.join().close();
+		lease.join().closeAsync();
 		// delivers the announcements
 		this.world.run(Duration.ofNanos(1));
 	}

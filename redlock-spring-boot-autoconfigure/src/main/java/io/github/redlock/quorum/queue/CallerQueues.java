@@ -75,14 +75,13 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 	 * @return the next caller if it requests the same keys, or else {@code null}
 	 */
 	public @Nullable C successor(C caller) {
-		C next = null;
+		C next = at(caller.keys().get(0), 1);
 		for (String key : caller.keys()) {
-			next = (at(key, 0) == caller) ? at(key, 1) : null;
-			if (next == null || !next.keys().equals(caller.keys())) {
+			if (at(key, 0) != caller || at(key, 1) != next) {
 				return null;
 			}
 		}
-		return next;
+		return (next != null && next.keys().equals(caller.keys())) ? next : null;
 	}
 
 	public Optional<C> first(String key) {

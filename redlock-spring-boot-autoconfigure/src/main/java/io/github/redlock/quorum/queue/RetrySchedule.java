@@ -52,7 +52,7 @@ public final class RetrySchedule {
 		POLL_DUE,
 
 		/** In a back-off or a round. Announcements only affect the next pause. */
-		NOT_LISTENING
+		NOT_WAITING
 
 	}
 
@@ -76,12 +76,15 @@ public final class RetrySchedule {
 	private final BitSet ready = new BitSet();
 
 	/** The longest pause that the announcements since then allow. */
-	private Duration longestPause = POLL_INTERVAL;
+	private Duration announcedLimit = POLL_INTERVAL;
 
-	private State state = State.NOT_LISTENING;
+	private State state = State.NOT_WAITING;
 
-	/** Incomplete from a {@link #rejoin} until a round has shown who holds the lock. */
-	private CompletableFuture<@Nullable Void> holderKnown = Futures.done();
+	/** Set from a {@link #rejoin} until the first round begins. */
+	private boolean postponed;
+
+	/** Completes when that round has ended. */
+	private CompletableFuture<@Nullable Void> postponedRound = Futures.done();
 
 	private Timer.Cancellable foreignReleases = Timer.Cancellable.NONE;
 
@@ -122,24 +125,28 @@ public final class RetrySchedule {
 	 * @param longest the maximum pause before it
 	 */
 	public void begin(Duration longest) {
-		boolean pauses = this.announcements.hadForeignHolder(this.keys);
-		backOff(pauses ? Durations.min(this.quorum.nodeTimeout(), longest) : Duration.ZERO);
+		if (this.announcements.hadForeignHolder(this.keys)) {
+			backOff(Durations.min(this.quorum.nodeTimeout(), longest));
+		}
+		else if (this.postponed) {
+			awaitTurnFor(Durations.min(longest, this.announcedLimit));
+		}
+		else {
+			backOff(Duration.ZERO);
+		}
 	}
 
 	/**
-	 * Schedule the first round right after this process has released the lock. It enters
-	 * the queues in the message of the release, and the replies count as announcements. A
-	 * round would only delay the process that is next.
-	 * @param longest the maximum pause before the round
+	 * Enter the queues of the masters along with a release, before {@link #begin}. Their
+	 * replies count as announcements. The first round is postponed until this process is
+	 * next, since it would only delay the others.
 	 */
-	public void rejoin(LockRequest request, Duration longest) {
-		if (this.announcements.hadForeignHolder(this.keys)) {
-			begin(longest);
-			return;
+	public void rejoin(LockRequest request) {
+		if (!this.announcements.hadForeignHolder(this.keys)) {
+			this.postponed = true;
+			this.postponedRound = new CompletableFuture<>();
+			this.quorum.masters().forEach((master) -> master.rejoinQueues(request, (ahead) -> rejoined(master, ahead)));
 		}
-		this.holderKnown = new CompletableFuture<>();
-		this.quorum.masters().forEach((master) -> master.rejoinQueues(request, (ahead) -> rejoined(master, ahead)));
-		awaitTurnFor(Durations.min(longest, POLL_INTERVAL));
 	}
 
 	private void rejoined(Master master, @Nullable Integer ahead) {
@@ -154,14 +161,14 @@ public final class RetrySchedule {
 	}
 
 	/**
-	 * Begin the round that a {@link #rejoin} has put off, since only it names the holder.
+	 * Begin the round that a {@link #rejoin} has postponed, unless it has begun.
 	 * @return a future of its end, which is already complete if there is no such round
 	 */
-	public CompletableFuture<?> askForHolder() {
-		if (!this.holderKnown.isDone() && this.state == State.AWAITING_TURN) {
+	public CompletableFuture<?> beginPostponedRound() {
+		if (this.postponed) {
 			askWithin(Duration.ZERO);
 		}
-		return this.holderKnown;
+		return this.postponedRound;
 	}
 
 	/**
@@ -169,9 +176,10 @@ public final class RetrySchedule {
 	 */
 	public void roundBegins() {
 		this.pauseTimer.cancel();
-		this.state = State.NOT_LISTENING;
+		this.state = State.NOT_WAITING;
+		this.postponed = false;
 		this.ready.clear();
-		this.longestPause = POLL_INTERVAL;
+		this.announcedLimit = POLL_INTERVAL;
 		this.nextIsPoll = true;
 	}
 
@@ -180,7 +188,7 @@ public final class RetrySchedule {
 	 * @param longest the maximum pause before it
 	 */
 	public void retry(Verdict verdict, Replies replies, Duration longest) {
-		this.holderKnown.complete(null);
+		this.postponedRound.complete(null);
 		Duration expected = verdict.isHeldOrReserved() ? replies.majorityFreeAfter() : randomBackOff();
 		this.backOffAttempts = verdict.isHeldOrReserved() ? 0 : this.backOffAttempts + 1;
 		boolean renewed = (verdict == Verdict.BUSY) && expiryHasMoved(expected);
@@ -216,7 +224,7 @@ public final class RetrySchedule {
 
 	// ignores announcements, which the release of the lost round itself can cause
 	void backOff(Duration pause) {
-		this.state = State.NOT_LISTENING;
+		this.state = State.NOT_WAITING;
 		this.nextIsPoll = false;
 		pauseFor(Durations.min(pause, POLL_INTERVAL));
 	}
@@ -227,7 +235,7 @@ public final class RetrySchedule {
 			this.foreignReleases = this.announcements.subscribeToReleases(this.keys, this::markReady);
 		}
 		granted.forEach(this::markReady);
-		awaitTurnFor(Durations.min(pause, this.longestPause));
+		awaitTurnFor(Durations.min(pause, this.announcedLimit));
 	}
 
 	void announced(Master master, int ahead) {
@@ -252,11 +260,11 @@ public final class RetrySchedule {
 
 	private void askWithin(Duration limit) {
 		this.nextIsPoll = false;
-		this.longestPause = Durations.min(this.longestPause, limit);
+		this.announcedLimit = Durations.min(this.announcedLimit, limit);
 		// the timer of a pause that has elapsed may still wait behind other callers
 		boolean sooner = limit.isZero() || limit.toNanos() < this.pauseEnd - this.quorum.clocks().nanoTime();
 		if (this.state == State.POLL_DUE || (this.state == State.AWAITING_TURN && sooner)) {
-			awaitTurnFor(this.longestPause);
+			awaitTurnFor(this.announcedLimit);
 		}
 	}
 
@@ -276,7 +284,7 @@ public final class RetrySchedule {
 	}
 
 	private void roundIsDue() {
-		this.state = this.nextIsPoll ? State.POLL_DUE : State.NOT_LISTENING;
+		this.state = this.nextIsPoll ? State.POLL_DUE : State.NOT_WAITING;
 		this.onRoundDue.run();
 	}
 
@@ -288,8 +296,8 @@ public final class RetrySchedule {
 	 * Begin no further round.
 	 */
 	public void end() {
-		this.holderKnown.complete(null);
-		this.state = State.NOT_LISTENING;
+		this.postponedRound.complete(null);
+		this.state = State.NOT_WAITING;
 		this.pauseTimer.cancel();
 		if (this.foreignReleases != Timer.Cancellable.NONE) {
 			this.foreignReleases.cancel();

@@ -41,8 +41,10 @@
  * <li>If callers had queued when the round began, the lock passes from one to its
  * successor, the next caller for the same keys. Their fencing tokens come from a <b>token
  * range</b> that the round has obtained. At the end of this <b>batch</b>
- * ({@link io.github.redlock.quorum.round.Grant}), the lock is released. In the same
- * message, the process rejoins the queue for its next caller, behind the others.
+ * ({@link io.github.redlock.quorum.round.Grant}), the lock is released. Along with the
+ * release, the process takes a new ticket for its next caller, and rejoins the queue.
+ * That caller postpones its first round until it is next, or until a caller behind it
+ * gives up and has to report the holder.
  * <li>In a <b>split vote</b>, each contender wins only a minority. They release it, stay
  * in the queues, and the smallest ticket wins the next round. A random <b>back-off</b>
  * limits the wait for slow masters in such a round, and the pause after it.

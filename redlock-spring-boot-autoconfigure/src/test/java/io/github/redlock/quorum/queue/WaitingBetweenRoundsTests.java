@@ -322,7 +322,9 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	private void rejoin() {
-		schedule().rejoin(new LockRequest(KEYS, "this", LONG).withTicket(1), LONG);
+		RetrySchedule schedule = schedule();
+		schedule.rejoin(new LockRequest(KEYS, "this", LONG).withTicket(1));
+		schedule.begin(LONG);
 	}
 
 	@Test
