@@ -1,0 +1,213 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.benchmarks;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+
+import io.github.redlock.RedLockClient;
+import org.redisson.api.RLock;
+
+/**
+ * A JVM whose threads repeatedly acquire one key, and hold it for a millisecond.
+ */
+public final class Contender {
+
+	private static final int ROUND_TRIPS = 50;
+
+	private static final String KEY = "hand-over";
+
+	private Contender() {
+	}
+
+	/**
+	 * Start a JVM.
+	 * @param library {@code redlock} or {@code redisson}
+	 * @param nodes the addresses of the masters
+	 * @param threads the number of threads
+	 * @param begin when they begin, in milliseconds since the epoch
+	 * @param length the length of each {@link Window} in milliseconds
+	 * @return the process
+	 * @throws IOException if it cannot be started
+	 */
+	static Process start(String library, String nodes, int threads, long begin, long length) throws IOException {
+		return new ProcessBuilder(System.getProperty("java.home") + "/bin/java", "-Xmx512m", "-cp",
+				System.getProperty("java.class.path"), Contender.class.getName(), library, nodes,
+				Integer.toString(threads), Long.toString(begin), Long.toString(length))
+			.redirectError(ProcessBuilder.Redirect.INHERIT)
+			.start();
+	}
+
+	/**
+	 * Wait for the results of a JVM.
+	 * @param worker its process
+	 * @param holds receives the turns of its threads
+	 * @param roundTrips receives the milliseconds in which it has acquired a free lock
+	 * @throws IOException if they cannot be read
+	 */
+	static void read(Process worker, List<Hold> holds, List<Double> roundTrips) throws IOException {
+		try (BufferedReader output = new BufferedReader(new InputStreamReader(worker.getInputStream()))) {
+			output.lines().map((line) -> line.split(" ")).forEach((words) -> {
+				if (words[0].equals("hold")) {
+					holds.add(Hold.parse(words));
+				}
+				else if (words[0].equals("round-trip")) {
+					roundTrips.add(Long.parseLong(words[1]) / 1e6);
+				}
+			});
+		}
+	}
+
+	public static void main(String[] args) throws Exception {
+		work(args[0], args[1], Integer.parseInt(args[2]), Long.parseLong(args[3]), Long.parseLong(args[4]));
+	}
+
+	private static void work(String library, String nodes, int callers, long begin, long length) throws Exception {
+		Holds holds = new Holds(begin + length);
+		long end = begin + 2 * length;
+		boolean ours = library.equals("redlock");
+		try (AutoCloseable peer = ours ? new RedLockPeer(nodes) : new RedissonPeer(nodes)) {
+			Runnable loop = () -> {
+				while (System.currentTimeMillis() < end) {
+					long start = System.nanoTime();
+					if (ours) {
+						turn(((RedLockPeer) peer).client(), start, holds);
+					}
+					else {
+						turn(((RedissonPeer) peer).lock(KEY), start, holds);
+					}
+				}
+			};
+			List<Thread> threads = Stream.generate(() -> new Thread(loop)).limit(callers).toList();
+			if (System.currentTimeMillis() > begin) {
+				System.err.println("A JVM has started too late, which distorts the results");
+			}
+			Thread.sleep(Math.max(0, begin - System.currentTimeMillis()));
+			threads.forEach(Thread::start);
+			for (Thread thread : threads) {
+				thread.join();
+			}
+			if (peer instanceof RedLockPeer redLock) {
+				printRoundTrips(redLock.client());
+			}
+		}
+		holds.all.forEach(System.out::println);
+	}
+
+	// as rarely as a contending process asks the masters
+	private static void printRoundTrips(RedLockClient client) throws InterruptedException {
+		String key = KEY + ":" + ProcessHandle.current().pid();
+		for (int i = 0; i < ROUND_TRIPS; i++) {
+			Thread.sleep(ThreadLocalRandom.current().nextInt(100));
+			long start = System.nanoTime();
+			System.out.println("round-trip " + client.lock(key).call(() -> System.nanoTime() - start));
+		}
+	}
+
+	private static void turn(RedLockClient client, long start, Holds holds) {
+		client.lock(KEY).lease(Duration.ofSeconds(10)).waitFor(Duration.ofSeconds(60)).run(() -> hold(start, holds));
+	}
+
+	private static void turn(RLock lock, long start, Holds holds) {
+		try {
+			if (lock.tryLock(60, 10, TimeUnit.SECONDS)) {
+				hold(start, holds);
+				lock.unlock();
+			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	private static void hold(long requested, Holds holds) {
+		long start = System.nanoTime();
+		hold();
+		holds.add(requested, start, System.nanoTime());
+	}
+
+	static void hold() {
+		LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+	}
+
+	/**
+	 * The part of the measurement. In the first one, much of the code is not compiled
+	 * yet.
+	 */
+	enum Window {
+
+		FIRST, NEXT
+
+	}
+
+	/**
+	 * One turn of a thread. The times are those of {@link System#nanoTime()}, which is
+	 * the same clock for all processes of a Linux machine.
+	 *
+	 * @param window the part of the measurement
+	 * @param process the ID of the process
+	 * @param requested when the thread requested the lock
+	 * @param start when it received the lock
+	 * @param end when it began to release the lock
+	 */
+	record Hold(Window window, long process, long requested, long start, long end) {
+
+		static Hold parse(String[] words) {
+			return new Hold(Window.valueOf(words[1]), Long.parseLong(words[2]), Long.parseLong(words[3]),
+					Long.parseLong(words[4]), Long.parseLong(words[5]));
+		}
+
+		@Override
+		public String toString() {
+			return "hold " + this.window + " " + this.process + " " + this.requested + " " + this.start + " "
+					+ this.end;
+		}
+
+	}
+
+	/**
+	 * The turns of all threads of this process.
+	 */
+	private static final class Holds {
+
+		private final Queue<Hold> all = new ConcurrentLinkedQueue<>();
+
+		private final long process = ProcessHandle.current().pid();
+
+		private final long beginOfNext;
+
+		private Holds(long beginOfNext) {
+			this.beginOfNext = beginOfNext;
+		}
+
+		private void add(long requested, long start, long end) {
+			Window window = (System.currentTimeMillis() < this.beginOfNext) ? Window.FIRST : Window.NEXT;
+			this.all.add(new Hold(window, this.process, requested, start, end));
+		}
+
+	}
+
+}
