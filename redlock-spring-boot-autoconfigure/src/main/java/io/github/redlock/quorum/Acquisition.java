@@ -118,13 +118,6 @@ final class Acquisition implements CallerQueues.Caller {
 		return this.keys;
 	}
 
-	// until its release is confirmed, a holder receives announcements for its successor
-	@Override
-	public RetrySchedule retries() {
-		Acquisition next = this.succeeded ? successor() : null;
-		return (next != null && next.ticket != 0) ? next.retries : this.retries;
-	}
-
 	@Nullable Round lossToReport() {
 		return this.lossToReport;
 	}

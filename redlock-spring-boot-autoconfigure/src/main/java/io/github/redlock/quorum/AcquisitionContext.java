@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 
 import io.github.redlock.quorum.queue.Announcements;
 import io.github.redlock.quorum.queue.CallerQueues;
+import io.github.redlock.quorum.queue.RetrySchedule;
 import io.github.redlock.quorum.queue.Tickets;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Round;
@@ -54,9 +55,8 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 	static AcquisitionContext of(Quorum quorum, String instanceName, RandomGenerator random, LeaseNotifier notifier,
 			QuorumObserver observer) {
 		String process = HexFormat.of().toHexDigits(random.nextInt());
-		CallerQueues<Acquisition> callers = new CallerQueues<>();
-		return new AcquisitionContext(quorum, callers, new Tickets(quorum.clocks()),
-				new Announcements(quorum, process, callers), process, instanceName, random, notifier, observer);
+		return new AcquisitionContext(quorum, new CallerQueues<>(), new Tickets(quorum.clocks()),
+				new Announcements(quorum, process), process, instanceName, random, notifier, observer);
 	}
 
 	/**
@@ -90,12 +90,14 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 	 * is the first for one of its keys, which it must not block any longer
 	 */
 	CompletableFuture<?> beginRoundsAheadOf(Acquisition caller) {
-		List<Acquisition> ahead = firstCallers(caller.keys()).toList();
-		if (ahead.contains(caller)) {
+		if (firstCallers(caller.keys()).anyMatch(caller::equals)) {
 			return Futures.done();
 		}
-		return CompletableFuture.allOf(
-				ahead.stream().map((first) -> first.retries().beginPostponedRound()).toArray(CompletableFuture[]::new));
+		return CompletableFuture.allOf(caller.keys()
+			.stream()
+			.flatMap((key) -> this.announcements.recipient(key).stream())
+			.map(RetrySchedule::beginPostponedRound)
+			.toArray(CompletableFuture[]::new));
 	}
 
 	private Stream<Acquisition> firstCallers(List<String> keys) {

@@ -17,9 +17,11 @@
 package io.github.redlock.quorum.queue;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 import io.github.redlock.quorum.master.Master;
@@ -27,9 +29,9 @@ import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.time.Timer;
 
 /**
- * Notifies the first caller of a key when a master announces that the key is free. One
- * subscription serves all keys of this process. Only keys with a foreign holder, which
- * announces nothing, need subscriptions of their own.
+ * Notifies the {@link RetrySchedule} that asks for a key when a master announces that the
+ * key is free. One subscription serves all keys of this process. Only keys with a foreign
+ * holder, which announces nothing, need subscriptions of their own.
  */
 public final class Announcements {
 
@@ -41,17 +43,29 @@ public final class Announcements {
 
 	private final String process;
 
-	private final CallerQueues<?> callers;
+	/** By key. One caller of this process asks for a key at a time. */
+	private final Map<String, RetrySchedule> recipients = new HashMap<>();
 
 	/** When a caller last waited for a foreign holder of the keys, the oldest first. */
 	private final Map<List<String>, Long> foreignHolders = new LinkedHashMap<>();
 
 	private boolean subscribed;
 
-	public Announcements(Quorum quorum, String process, CallerQueues<?> callers) {
+	public Announcements(Quorum quorum, String process) {
 		this.quorum = quorum;
 		this.process = process;
-		this.callers = callers;
+	}
+
+	void register(List<String> keys, RetrySchedule recipient) {
+		keys.forEach((key) -> this.recipients.put(key, recipient));
+	}
+
+	void unregister(List<String> keys, RetrySchedule recipient) {
+		keys.forEach((key) -> this.recipients.remove(key, recipient));
+	}
+
+	public Optional<RetrySchedule> recipient(String key) {
+		return Optional.ofNullable(this.recipients.get(key));
 	}
 
 	/**
@@ -69,11 +83,11 @@ public final class Announcements {
 	}
 
 	private void mayHaveMissed(Master master) {
-		this.callers.firsts().forEach((first) -> first.retries().markReady(master));
+		List.copyOf(this.recipients.values()).forEach((recipient) -> recipient.markReady(master));
 	}
 
 	private void announced(Master master, String key, int ahead) {
-		this.callers.first(key).ifPresent((first) -> first.retries().announced(master, ahead));
+		recipient(key).ifPresent((recipient) -> recipient.announced(master, ahead));
 	}
 
 	Timer.Cancellable subscribeToReleases(List<String> keys, Consumer<Master> mayBeFree) {

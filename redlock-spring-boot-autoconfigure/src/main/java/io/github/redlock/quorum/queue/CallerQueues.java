@@ -88,11 +88,6 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 		return Optional.ofNullable(at(key, 0));
 	}
 
-	// a copy, since callers may leave meanwhile
-	List<C> firsts() {
-		return this.queues.values().stream().map((queue) -> queue.iterator().next()).toList();
-	}
-
 	public Stream<C> all() {
 		return this.queues.values().stream().flatMap(Set::stream).distinct();
 	}
@@ -115,8 +110,6 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 	public interface Caller {
 
 		List<String> keys();
-
-		RetrySchedule retries();
 
 	}
 

@@ -45,6 +45,9 @@ public final class RetrySchedule {
 
 	private enum State {
 
+		/** Queued along with a release, which the masters have not confirmed yet. */
+		REJOINING,
+
 		/** In a pause that announcements can shorten. */
 		AWAITING_TURN,
 
@@ -80,10 +83,7 @@ public final class RetrySchedule {
 
 	private State state = State.NOT_WAITING;
 
-	/** Set from a {@link #rejoin} until the first round begins. */
-	private boolean postponed;
-
-	/** Completes when that round has ended. */
+	/** Incomplete from a {@link #rejoin} until the first round has ended. */
 	private CompletableFuture<@Nullable Void> postponedRound = Futures.done();
 
 	private Timer.Cancellable foreignReleases = Timer.Cancellable.NONE;
@@ -125,11 +125,12 @@ public final class RetrySchedule {
 	 * @param longest the maximum pause before it
 	 */
 	public void begin(Duration longest) {
+		this.announcements.register(this.keys, this);
 		if (this.announcements.hadForeignHolder(this.keys)) {
 			backOff(Durations.min(this.quorum.nodeTimeout(), longest));
 		}
-		else if (this.postponed) {
-			awaitTurnFor(Durations.min(longest, this.announcedLimit));
+		else if (this.state == State.REJOINING) {
+			awaitTurnFor(longest);
 		}
 		else {
 			backOff(Duration.ZERO);
@@ -143,7 +144,8 @@ public final class RetrySchedule {
 	 */
 	public void rejoin(LockRequest request) {
 		if (!this.announcements.hadForeignHolder(this.keys)) {
-			this.postponed = true;
+			this.announcements.register(this.keys, this);
+			this.state = State.REJOINING;
 			this.postponedRound = new CompletableFuture<>();
 			this.quorum.masters().forEach((master) -> master.rejoinQueues(request, (ahead) -> rejoined(master, ahead)));
 		}
@@ -165,7 +167,7 @@ public final class RetrySchedule {
 	 * @return a future of its end, which is already complete if there is no such round
 	 */
 	public CompletableFuture<?> beginPostponedRound() {
-		if (this.postponed) {
+		if (!this.postponedRound.isDone() && this.state != State.NOT_WAITING) {
 			askWithin(Duration.ZERO);
 		}
 		return this.postponedRound;
@@ -177,7 +179,6 @@ public final class RetrySchedule {
 	public void roundBegins() {
 		this.pauseTimer.cancel();
 		this.state = State.NOT_WAITING;
-		this.postponed = false;
 		this.ready.clear();
 		this.announcedLimit = POLL_INTERVAL;
 		this.nextIsPoll = true;
@@ -235,7 +236,7 @@ public final class RetrySchedule {
 			this.foreignReleases = this.announcements.subscribeToReleases(this.keys, this::markReady);
 		}
 		granted.forEach(this::markReady);
-		awaitTurnFor(Durations.min(pause, this.announcedLimit));
+		awaitTurnFor(pause);
 	}
 
 	void announced(Master master, int ahead) {
@@ -264,13 +265,13 @@ public final class RetrySchedule {
 		// the timer of a pause that has elapsed may still wait behind other callers
 		boolean sooner = limit.isZero() || limit.toNanos() < this.pauseEnd - this.quorum.clocks().nanoTime();
 		if (this.state == State.POLL_DUE || (this.state == State.AWAITING_TURN && sooner)) {
-			awaitTurnFor(this.announcedLimit);
+			awaitTurnFor(limit);
 		}
 	}
 
-	private void awaitTurnFor(Duration pause) {
+	private void awaitTurnFor(Duration longest) {
 		this.state = State.AWAITING_TURN;
-		pauseFor(pause);
+		pauseFor(Durations.min(longest, this.announcedLimit));
 	}
 
 	private void pauseFor(Duration pause) {
@@ -296,6 +297,7 @@ public final class RetrySchedule {
 	 * Begin no further round.
 	 */
 	public void end() {
+		this.announcements.unregister(this.keys, this);
 		this.postponedRound.complete(null);
 		this.state = State.NOT_WAITING;
 		this.pauseTimer.cancel();

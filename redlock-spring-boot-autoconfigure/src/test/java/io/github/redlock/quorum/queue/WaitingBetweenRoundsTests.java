@@ -62,9 +62,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 
 	private final Quorum quorum = quorum();
 
-	private final CallerQueues<Caller> callers = new CallerQueues<>();
-
-	private final Announcements announcements = new Announcements(this.quorum, "this", this.callers);
+	private final Announcements announcements = new Announcements(this.quorum, "this");
 
 	private int asked;
 
@@ -335,21 +333,27 @@ class WaitingBetweenRoundsTests implements Clocks {
 		assertThat(this.asked).isZero();
 	}
 
+	@Test
+	void isForgottenAfterItHasEnded() {
+		refused().end();
+		assertThat(this.announcements.recipient("a")).isEmpty();
+	}
+
+	@Test
+	void receivesAnnouncementsAfterACallerBehindItHasGivenUp() {
+		refused();
+		schedule().end();
+		announceAll(0);
+		assertThat(this.asked).isOne();
+	}
+
 	private void beginRound(RetrySchedule schedule) {
 		schedule.begin(Duration.ZERO);
 		this.asked = 0;
 	}
 
-	/**
-	 * Create the schedule of a caller that replaces the previous one.
-	 * @return the schedule
-	 */
 	private RetrySchedule schedule() {
-		RetrySchedule schedule = new RetrySchedule(this.quorum, this.announcements, new Random(1), KEYS,
-				() -> this.asked++);
-		this.callers.firsts().forEach(this.callers::leave);
-		this.callers.enter(new Caller(KEYS, schedule));
-		return schedule;
+		return new RetrySchedule(this.quorum, this.announcements, new Random(1), KEYS, () -> this.asked++);
 	}
 
 	private RetrySchedule waiting() {
@@ -420,10 +424,6 @@ class WaitingBetweenRoundsTests implements Clocks {
 	@Override
 	public long wallMicros() {
 		return 0;
-	}
-
-	private record Caller(List<String> keys, RetrySchedule retries) implements CallerQueues.Caller {
-
 	}
 
 	private static final class AnnouncingNode implements InvocationHandler {
