@@ -52,11 +52,15 @@ public final class RedLockRegistry implements ExpirableLockRegistry, RenewableLo
 	private static final boolean WITH_DISTRIBUTED_LOCKS = ClassUtils.isPresent(
 			"org.springframework.integration.support.locks.DistributedLock", RedLockRegistry.class.getClassLoader());
 
+	private static final Duration QUORUM_CHECK_INTERVAL = Duration.ofMinutes(1);
+
 	private final RedLockClient client;
 
 	private final String registryKey;
 
 	private final @Nullable Duration expireAfter;
+
+	private final Duration quorumCheckInterval;
 
 	private final Map<HoldKey, Hold> holds = new ConcurrentHashMap<>();
 
@@ -78,11 +82,17 @@ public final class RedLockRegistry implements ExpirableLockRegistry, RenewableLo
 	 * called, or {@code null} for no limit
 	 */
 	public RedLockRegistry(RedLockClient client, String registryKey, @Nullable Duration expireAfter) {
+		this(client, registryKey, expireAfter, QUORUM_CHECK_INTERVAL);
+	}
+
+	RedLockRegistry(RedLockClient client, String registryKey, @Nullable Duration expireAfter,
+			Duration quorumCheckInterval) {
 		Assert.notNull(client, "'client' must not be null");
 		Assert.hasText(registryKey, "'registryKey' must not be empty");
 		this.client = client;
 		this.registryKey = registryKey;
 		this.expireAfter = expireAfter;
+		this.quorumCheckInterval = quorumCheckInterval;
 	}
 
 	@Override
@@ -95,6 +105,10 @@ public final class RedLockRegistry implements ExpirableLockRegistry, RenewableLo
 	LockSpec specify(String key, @Nullable Duration ttl) {
 		LockSpec lock = this.client.lock(key).name(this.registryKey);
 		return (ttl != null) ? lock.maxHold(ttl) : lock;
+	}
+
+	Duration quorumCheckInterval() {
+		return this.quorumCheckInterval;
 	}
 
 	@Nullable Duration expireAfter() {

@@ -18,12 +18,15 @@ package io.github.redlock.integration;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
+import io.github.redlock.Lease;
 import io.github.redlock.LockBusyException;
-import io.github.redlock.RedLockClient.LockSpec;
 import io.github.redlock.RedLockException;
 import io.github.redlock.integration.RedLockRegistry.HoldKey;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +44,7 @@ import org.springframework.dao.CannotAcquireLockException;
  */
 public class RegistryLock implements Lock {
 
-	private static final Duration WAIT_WHILE_HELD = Duration.ofMinutes(1);
+	private static final Duration LONGEST_WAIT = Duration.ofDays(365);
 
 	private final RedLockRegistry registry;
 
@@ -100,15 +103,47 @@ public class RegistryLock implements Lock {
 	private void lockInterruptibly(@Nullable Duration ttl) throws InterruptedException {
 		Hold hold = hold();
 		if (hold == null) {
-			// the first attempt reports a missing quorum soon; the next ones are long,
-			// since each one joins the end of the queue
-			LockSpec lock = this.registry.specify(this.key, ttl);
-			while (!acquire(lock, ttl)) {
-				lock = this.registry.specify(this.key, ttl).waitFor(WAIT_WHILE_HELD);
+			// only an attempt with a limited wait time reports a missing quorum soon
+			boolean acquired = acquire(this.registry.specify(this.key, ttl)::acquire, ttl);
+			while (!acquired) {
+				acquired = acquire(() -> awaitTurn(ttl), ttl);
 			}
 		}
 		else if (!reenter(hold, ttl)) {
 			throw new CannotAcquireLockException("The lock on '" + this.key + "' was lost while this thread held it");
+		}
+	}
+
+	/**
+	 * Wait with a single request, since each new one would join the end of the queue.
+	 * @param ttl how long to hold the lock, or {@code null} for no limit
+	 * @return the lease
+	 * @throws InterruptedException if the thread is interrupted
+	 */
+	private Lease awaitTurn(@Nullable Duration ttl) throws InterruptedException {
+		CompletableFuture<Lease> request = this.registry.specify(this.key, ttl).waitFor(LONGEST_WAIT).acquireAsync();
+		try {
+			return awaitWhileThereIsAQuorum(request);
+		}
+		catch (InterruptedException | RuntimeException | Error ex) {
+			request.cancel(false);
+			request.thenAccept(Lease::closeAsync);
+			throw ex;
+		}
+	}
+
+	private Lease awaitWhileThereIsAQuorum(CompletableFuture<Lease> request) throws InterruptedException {
+		while (true) {
+			try {
+				return request.get(this.registry.quorumCheckInterval().toNanos(), TimeUnit.NANOSECONDS);
+			}
+			catch (TimeoutException ex) {
+				// queues behind the request, and throws if that has found no quorum
+				this.registry.specify(this.key, null).tryAcquire().ifPresent(Lease::close);
+			}
+			catch (ExecutionException ex) {
+				throw (ex.getCause() instanceof RedLockException failure) ? failure : cannotAcquire(ex);
+			}
 		}
 	}
 
@@ -146,12 +181,12 @@ public class RegistryLock implements Lock {
 			return reenter(hold, ttl);
 		}
 		Duration wait = waitTime.isNegative() ? Duration.ZERO : waitTime;
-		return acquire(this.registry.specify(this.key, ttl).waitFor(wait), ttl);
+		return acquire(this.registry.specify(this.key, ttl).waitFor(wait)::acquire, ttl);
 	}
 
-	private boolean acquire(LockSpec lock, @Nullable Duration ttl) throws InterruptedException {
+	private boolean acquire(Attempt attempt, @Nullable Duration ttl) throws InterruptedException {
 		try {
-			Hold hold = new Hold(lock.acquire(), ttl);
+			Hold hold = new Hold(attempt.acquire(), ttl);
 			this.registry.holds().put(holdKey(), hold);
 			hold.interruptWhenLost();
 			return true;
@@ -163,8 +198,12 @@ public class RegistryLock implements Lock {
 			if (Thread.interrupted()) {
 				throw new InterruptedException(ex.getMessage());
 			}
-			throw new CannotAcquireLockException("The lock on '" + this.key + "' cannot be acquired", ex);
+			throw cannotAcquire(ex);
 		}
+	}
+
+	private CannotAcquireLockException cannotAcquire(Exception cause) {
+		return new CannotAcquireLockException("The lock on '" + this.key + "' cannot be acquired", cause);
 	}
 
 	/**
@@ -240,6 +279,13 @@ public class RegistryLock implements Lock {
 	@Override
 	public Condition newCondition() {
 		throw new UnsupportedOperationException("Conditions are not supported");
+	}
+
+	@FunctionalInterface
+	private interface Attempt {
+
+		Lease acquire() throws InterruptedException;
+
 	}
 
 }

@@ -18,12 +18,17 @@ package io.github.redlock.integration;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 
+import io.github.redlock.Lease;
 import io.github.redlock.LockBusyException;
+import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.RedLockClient;
+import io.github.redlock.RedLockClient.LockSpec;
 import io.github.redlock.RedLockListener;
 import io.github.redlock.autoconfigure.MasterProbe;
 import io.github.redlock.autoconfigure.RedLockAutoConfiguration;
@@ -61,6 +66,8 @@ class RedLockRegistryTests {
 	/** Unique for each test. */
 	private final String registryKey = "orders-" + count.incrementAndGet();
 
+	private final AtomicInteger busy = new AtomicInteger();
+
 	private final ConfigurableApplicationContext context;
 
 	private final RedLockRegistry registry;
@@ -69,11 +76,25 @@ class RedLockRegistryTests {
 
 	RedLockRegistryTests(RedisMasters masters) {
 		this.masters = masters;
-		this.context = new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
-			.properties("redlock.nodes=" + masters.nodes(), "redlock.wait-for=1s", "redlock.node-timeout=1s")
-			.run();
+		this.context = start("1s");
 		this.registry = new RedLockRegistry(client(), this.registryKey);
 		this.other = new RedLockRegistry(client(), this.registryKey);
+	}
+
+	private ConfigurableApplicationContext start(String waitFor) {
+		RedLockListener counter = new RedLockListener() {
+
+			@Override
+			public void busy(LockBusyException failure) {
+				RedLockRegistryTests.this.busy.incrementAndGet();
+			}
+
+		};
+		return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
+			.properties("redlock.nodes=" + this.masters.nodes(), "redlock.wait-for=" + waitFor,
+					"redlock.node-timeout=1s")
+			.initializers((context) -> context.getBeanFactory().registerSingleton("counter", counter))
+			.run();
 	}
 
 	private RedLockClient client() {
@@ -159,33 +180,88 @@ class RedLockRegistryTests {
 
 	@Test
 	void keepsItsPlaceInTheQueueWithoutAWaitTime() throws Exception {
-		AtomicInteger busy = new AtomicInteger();
-		RedLockListener counter = new RedLockListener() {
-
-			@Override
-			public void busy(LockBusyException failure) {
-				busy.incrementAndGet();
-			}
-
-		};
 		Lock held = this.registry.obtain("7");
 		held.lock();
-		try (ConfigurableApplicationContext impatient = new SpringApplicationBuilder(Application.class)
-			.web(WebApplicationType.NONE)
-			.properties("redlock.nodes=" + this.masters.nodes(), "redlock.wait-for=0s", "redlock.node-timeout=1s")
-			.initializers((context) -> context.getBeanFactory().registerSingleton("counter", counter))
-			.run()) {
+		try (ConfigurableApplicationContext impatient = start("0s")) {
 			Lock next = new RedLockRegistry(impatient.getBean(RedLockClient.class), this.registryKey).obtain("7");
 			CompletableFuture<Void> waiting = CompletableFuture.runAsync(() -> {
 				next.lock();
 				next.unlock();
 			});
-			await().during(Duration.ofMillis(300)).until(() -> busy.get() == 1);
+			await().during(Duration.ofMillis(300)).until(() -> this.busy.get() == 1);
 			assertThat(waiting).isNotDone();
 			held.unlock();
 			waiting.get(5, TimeUnit.SECONDS);
-			assertThat(busy).hasValue(1);
+			assertThat(this.busy).hasValue(1);
 		}
+	}
+
+	@Test
+	void keepsItsPlaceInTheQueueWhileItChecksTheQuorum() {
+		Lease holder = lockSpec().acquire();
+		Future<?> first = waitWithoutLimit();
+		CompletableFuture<Lease> second = lockSpec().waitFor(Duration.ofMinutes(1)).acquireAsync();
+		awaitQuorumChecks();
+		holder.close();
+		assertThat(first).succeedsWithin(Duration.ofSeconds(5));
+		assertThat(second).isNotDone();
+	}
+
+	@Test
+	void reportsAQuorumThatIsLostWhileItWaits() {
+		holdOnTheMasters();
+		Future<?> waiter = waitWithoutLimit();
+		this.masters.forEach(RedisMaster::hang);
+		assertThat(waiter).failsWithin(Duration.ofSeconds(20))
+			.withThrowableThat()
+			.withCauseInstanceOf(CannotAcquireLockException.class)
+			.withRootCauseInstanceOf(QuorumUnavailableException.class);
+		awaitNoWaiters();
+	}
+
+	@Test
+	void leavesTheQueueIfItIsInterrupted() {
+		holdOnTheMasters();
+		waitWithoutLimit().cancel(true);
+		awaitNoWaiters();
+	}
+
+	@Test
+	void stopsWaitingAtTheShutdown() {
+		holdOnTheMasters();
+		Future<?> waiter = waitWithoutLimit();
+		this.context.close();
+		assertThat(waiter).failsWithin(Duration.ofSeconds(5))
+			.withThrowableThat()
+			.withCauseInstanceOf(CannotAcquireLockException.class);
+	}
+
+	private LockSpec lockSpec() {
+		return client().lock(this.registryKey + ":7");
+	}
+
+	private void holdOnTheMasters() {
+		lockSpec().atLeast(Duration.ofSeconds(30)).acquire().close();
+	}
+
+	private Future<?> waitWithoutLimit() {
+		Lock lock = new RedLockRegistry(client(), this.registryKey, null, Duration.ofMillis(20)).obtain("7");
+		FutureTask<Lock> waiter = new FutureTask<>(() -> {
+			lock.lockInterruptibly();
+			return lock;
+		});
+		new Thread(waiter).start();
+		awaitQuorumChecks();
+		return waiter;
+	}
+
+	private void awaitQuorumChecks() {
+		int before = this.busy.get();
+		await().until(() -> this.busy.get() > before + 2);
+	}
+
+	private void awaitNoWaiters() {
+		await().until(() -> this.context.getBean(QuorumLocks.class).waiting().isEmpty());
 	}
 
 	@Test
