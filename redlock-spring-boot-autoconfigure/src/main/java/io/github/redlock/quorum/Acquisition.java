@@ -50,7 +50,7 @@ final class Acquisition implements CallerQueues.Caller {
 	 * After its wait time, a caller that may win soon continues until it has had this
 	 * many rounds in total. Otherwise, all contenders could fail.
 	 */
-	private static final int MIN_ROUNDS_WITHOUT_HOLDER = 5;
+	private static final int MAX_ROUNDS_IF_OVERDUE = 5;
 
 	private final AcquisitionContext context;
 
@@ -235,7 +235,7 @@ final class Acquisition implements CallerQueues.Caller {
 		if (verdict == Verdict.WON) {
 			this.quorum.acquisitionLogger().succeeded();
 			this.quorum.renewalLogger().succeeded();
-			succeed(Grant.first(decided, this.quorum));
+			succeed(Grant.first(decided));
 		}
 		else if (timeLeft.compareTo(Duration.ZERO) > 0) {
 			this.retries.retry(verdict, decided.replies(), timeLeft);
@@ -252,7 +252,7 @@ final class Acquisition implements CallerQueues.Caller {
 		if (this.doneWaiting) {
 			return;
 		}
-		if (this.rounds < MIN_ROUNDS_WITHOUT_HOLDER && mayWinSoon(lost)) {
+		if (this.rounds < MAX_ROUNDS_IF_OVERDUE && mayWinSoon(lost)) {
 			this.retries.retry(verdict, lost.replies(), this.quorum.callTimeout());
 		}
 		else {
@@ -297,7 +297,7 @@ final class Acquisition implements CallerQueues.Caller {
 		try {
 			stopWaiting();
 			if (this.ticket != 0) {
-				passOnTicket();
+				vacatePlace();
 			}
 		}
 		finally {
@@ -306,7 +306,7 @@ final class Acquisition implements CallerQueues.Caller {
 		}
 	}
 
-	private void passOnTicket() {
+	private void vacatePlace() {
 		Acquisition successor = successor();
 		// with several keys, one caller after the other could block the free ones forever
 		if (successor == null || this.keys.size() > 1) {
@@ -345,8 +345,8 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	/**
-	 * Leave, but let a successor wait for the release. If its request travelled with the
-	 * release, the lock would never be free for foreign holders, which do not queue.
+	 * Leave now, or after the release if there is a successor. Otherwise, its request
+	 * could travel with the release, and foreign holders would never find the lock free.
 	 */
 	void leaveAfter(CompletableFuture<Void> release) {
 		((successor() != null) ? release : Futures.done()).whenComplete((released, failure) -> leave());
@@ -369,7 +369,8 @@ final class Acquisition implements CallerQueues.Caller {
 	 */
 	boolean passOn(Grant grant) {
 		Acquisition next = successor();
-		Grant passed = (next != null) ? grant.next(next.lease, next.options.atLeast(), this.quorum) : null;
+		Grant passed = (next != null) ? grant.next(next.lease, next.options.atLeast(), this.quorum.clocks().now())
+				: null;
 		if (next == null || passed == null) {
 			return false;
 		}

@@ -63,7 +63,8 @@
  * <h2>Terms</h2>
  * <dl>
  * <dt>node timeout
- * <dd>How long to wait for the answer of a master, 50 ms by default.
+ * <dd>How long to wait for the answer of a master, 50 ms by default. The <i>call
+ * timeout</i>, for the answers of all masters, is twice as long.
  * <dt>lease
  * <dd>The right to a lock for a limited time, and that time. Without a renewal, a master
  * keeps the lock for the lease and one node timeout.

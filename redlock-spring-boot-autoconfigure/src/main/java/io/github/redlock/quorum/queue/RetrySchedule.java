@@ -38,14 +38,15 @@ import org.jspecify.annotations.Nullable;
  * pause. If others have the lock, it begins earlier once a majority of the masters is
  * ready: each has announced that this process is next, or has granted the last round.
  * <p>
- * A round is a <i>poll</i> if nothing suggests that the lock has become free. Under load,
- * polls wait behind other rounds, so an announcement can still replace one that is due.
+ * A round is a <i>poll</i> if nothing suggests that the lock has become free. In the
+ * {@code RoundLimiter}, polls wait behind other rounds, so an announcement can still
+ * replace one that is due.
  */
 public final class RetrySchedule {
 
 	private enum State {
 
-		/** Queued along with a release, which the masters have not confirmed yet. */
+		/** Queued along with a release; {@code begin} has not been called yet. */
 		REJOINING,
 
 		/** In a pause that announcements can shorten. */
@@ -55,7 +56,7 @@ public final class RetrySchedule {
 		POLL_DUE,
 
 		/** In a back-off or a round. Announcements only affect the next pause. */
-		NOT_WAITING
+		NOT_WAKEABLE
 
 	}
 
@@ -64,6 +65,9 @@ public final class RetrySchedule {
 	 * reserve keys for a blocked process only a little longer.
 	 */
 	private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+	/** Stands for a lease without expiry, whose nanoseconds would overflow. */
+	private static final Duration DISTANT_FUTURE = Duration.ofDays(365);
 
 	private final Quorum quorum;
 
@@ -81,7 +85,7 @@ public final class RetrySchedule {
 	/** The longest pause that the announcements since then allow. */
 	private Duration announcedLimit = POLL_INTERVAL;
 
-	private State state = State.NOT_WAITING;
+	private State state = State.NOT_WAKEABLE;
 
 	/** Incomplete from a {@link #rejoin} until the first round has ended. */
 	private CompletableFuture<@Nullable Void> postponedRound = Futures.done();
@@ -99,11 +103,8 @@ public final class RetrySchedule {
 	/** Whether the next round is a poll, as far as is known since the last one began. */
 	private boolean nextIsPoll;
 
-	/** What was left of the holder's lease when a round last found it. */
-	private Duration leaseLeft = Duration.ofNanos(Long.MAX_VALUE);
-
-	/** When that was, by the monotonic clock. */
-	private long leaseSeen;
+	/** When the lease that a round last found expires, by the monotonic clock. */
+	private @Nullable Long holderExpiry;
 
 	/**
 	 * Create a schedule.
@@ -117,7 +118,6 @@ public final class RetrySchedule {
 		this.random = random;
 		this.keys = keys;
 		this.onRoundDue = onRoundDue;
-		this.leaseSeen = quorum.clocks().nanoTime();
 	}
 
 	/**
@@ -130,10 +130,10 @@ public final class RetrySchedule {
 			backOff(Durations.min(this.quorum.nodeTimeout(), longest));
 		}
 		else if (this.state == State.REJOINING) {
-			awaitTurnFor(longest);
+			pauseUntilReady(longest);
 		}
 		else {
-			backOff(Duration.ZERO);
+			roundIsDue();
 		}
 	}
 
@@ -167,7 +167,7 @@ public final class RetrySchedule {
 	 * @return a future of its end, which is already complete if there is no such round
 	 */
 	public CompletableFuture<?> beginPostponedRound() {
-		if (!this.postponedRound.isDone() && this.state != State.NOT_WAITING) {
+		if (!this.postponedRound.isDone() && this.state != State.NOT_WAKEABLE) {
 			askWithin(Duration.ZERO);
 		}
 		return this.postponedRound;
@@ -178,7 +178,7 @@ public final class RetrySchedule {
 	 */
 	public void roundBegins() {
 		this.pauseTimer.cancel();
-		this.state = State.NOT_WAITING;
+		this.state = State.NOT_WAKEABLE;
 		this.ready.clear();
 		this.announcedLimit = POLL_INTERVAL;
 		this.nextIsPoll = true;
@@ -192,9 +192,7 @@ public final class RetrySchedule {
 		this.postponedRound.complete(null);
 		Duration expected = verdict.isHeldOrReserved() ? replies.majorityFreeAfter() : randomBackOff();
 		this.backOffAttempts = verdict.isHeldOrReserved() ? 0 : this.backOffAttempts + 1;
-		boolean renewed = (verdict == Verdict.BUSY) && expiryHasMoved(expected);
-		boolean freeSoon = !renewed && expected.compareTo(POLL_INTERVAL) < 0;
-		this.nextIsPoll &= !freeSoon;
+		classifyNextRound(verdict, expected);
 		Duration pause = Durations.min(expected, longest);
 		if (verdict.isContended()) {
 			awaitTurn(pause, replies.masters(Granted.class::isInstance), replies.hasForeignHolder());
@@ -204,12 +202,15 @@ public final class RetrySchedule {
 		}
 	}
 
-	private boolean expiryHasMoved(Duration leaseLeft) {
-		long now = this.quorum.clocks().nanoTime();
-		Duration expected = this.leaseLeft.minusNanos(now - this.leaseSeen);
-		this.leaseLeft = leaseLeft;
-		this.leaseSeen = now;
-		return leaseLeft.minus(this.quorum.nodeTimeout()).compareTo(expected) > 0;
+	// a lease that is about to expire suggests a free lock, unless its holder renews it
+	private void classifyNextRound(Verdict verdict, Duration freeAfter) {
+		boolean renewed = false;
+		if (verdict == Verdict.BUSY) {
+			long expiry = this.quorum.clocks().nanoTime() + Durations.min(freeAfter, DISTANT_FUTURE).toNanos();
+			renewed = this.holderExpiry != null && expiry - this.holderExpiry > this.quorum.nodeTimeout().toNanos();
+			this.holderExpiry = expiry;
+		}
+		this.nextIsPoll &= renewed || freeAfter.compareTo(POLL_INTERVAL) >= 0;
 	}
 
 	/**
@@ -225,7 +226,7 @@ public final class RetrySchedule {
 
 	// ignores announcements, which the release of the lost round itself can cause
 	void backOff(Duration pause) {
-		this.state = State.NOT_WAITING;
+		this.state = State.NOT_WAKEABLE;
 		this.nextIsPoll = false;
 		pauseFor(Durations.min(pause, POLL_INTERVAL));
 	}
@@ -236,7 +237,7 @@ public final class RetrySchedule {
 			this.foreignReleases = this.announcements.subscribeToReleases(this.keys, this::markReady);
 		}
 		granted.forEach(this::markReady);
-		awaitTurnFor(pause);
+		pauseUntilReady(pause);
 	}
 
 	void announced(Master master, int ahead) {
@@ -265,11 +266,11 @@ public final class RetrySchedule {
 		// the timer of a pause that has elapsed may still wait behind other callers
 		boolean sooner = limit.isZero() || limit.toNanos() < this.pauseEnd - this.quorum.clocks().nanoTime();
 		if (this.state == State.POLL_DUE || (this.state == State.AWAITING_TURN && sooner)) {
-			awaitTurnFor(limit);
+			pauseUntilReady(limit);
 		}
 	}
 
-	private void awaitTurnFor(Duration longest) {
+	private void pauseUntilReady(Duration longest) {
 		this.state = State.AWAITING_TURN;
 		pauseFor(Durations.min(longest, this.announcedLimit));
 	}
@@ -285,7 +286,7 @@ public final class RetrySchedule {
 	}
 
 	private void roundIsDue() {
-		this.state = this.nextIsPoll ? State.POLL_DUE : State.NOT_WAITING;
+		this.state = this.nextIsPoll ? State.POLL_DUE : State.NOT_WAKEABLE;
 		this.onRoundDue.run();
 	}
 
@@ -299,7 +300,7 @@ public final class RetrySchedule {
 	public void end() {
 		this.announcements.unregister(this.keys, this);
 		this.postponedRound.complete(null);
-		this.state = State.NOT_WAITING;
+		this.state = State.NOT_WAKEABLE;
 		this.pauseTimer.cancel();
 		if (this.foreignReleases != Timer.Cancellable.NONE) {
 			this.foreignReleases.cancel();

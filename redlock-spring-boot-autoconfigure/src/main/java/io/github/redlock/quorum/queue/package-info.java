@@ -19,12 +19,12 @@
  * on the masters. A contended lock takes this path:
  * <ol>
  * <li>{@link io.github.redlock.quorum.queue.CallerQueues}: callers wait <b>in order</b>;
- * only the first one asks the masters.
+ * only the first one asks the masters, and it stays first while it holds the lock.
  * <li>It asks with a <b>ticket</b> ({@link io.github.redlock.quorum.queue.Tickets}). A
  * master that refuses puts the process into the <b>queue</b> of each key, and keeps it
  * there as long as it keeps asking.
  * <li>The refusals name the <b>holder</b>. Exceptions report it if a majority names it.
- * The lock is already busy if the masters that have not voted could make up a majority.
+ * The lock is busy if that owner's masters and those that have not voted are a majority.
  * <li>When the lock is released, the masters <b>announce</b> that to the first eight
  * processes in the queue, with their position. Each process has one channel for this
  * ({@link io.github.redlock.quorum.queue.Announcements}).
@@ -32,19 +32,20 @@
  * majority is <b>ready</b>: each has announced that this process is next, or has granted
  * the last round. A new subscription counts, too, since an announcement may have been
  * missed.
- * <li>Otherwise, the round begins after a <b>pause</b>: until the lease expires, and at
- * most a second. After an announcement, it is one node timeout for this process and for
- * each one ahead.
+ * <li>Otherwise, the process asks when the lease expires, and after a second at the
+ * latest. After an announcement, it waits one node timeout for itself and for each
+ * process ahead. If the lock is probably still held, the round is a <b>poll</b>, which
+ * waits behind other rounds under load.
  * <li>If another process asks for the free lock, it is <b>reserved</b> for the first one,
- * which may have crashed. That one loses its place if the reservation expires. Each
- * further one has half the time.
+ * which may have crashed. That one loses its place if the reservation expires. Each such
+ * eviction halves the next reservation.
  * <li>If callers had queued when the round began, the lock passes from one to its
  * successor, the next caller for the same keys. Their fencing tokens come from a <b>token
  * range</b> that the round has obtained. At the end of this <b>batch</b>
  * ({@link io.github.redlock.quorum.round.Grant}), the lock is released. Along with the
  * release, the process takes a new ticket for its next caller, and rejoins the queue.
- * That caller postpones its first round until it is next, or until a caller behind it
- * gives up and has to report the holder.
+ * That caller postpones its first round until it is next, its pause ends, or a caller
+ * behind it gives up and has to report the holder.
  * <li>In a <b>split vote</b>, each contender wins only a minority. They release it, stay
  * in the queues, and the smallest ticket wins the next round. A random <b>back-off</b>
  * limits the wait for slow masters in such a round, and the pause after it.
@@ -54,9 +55,10 @@
  * <li>A first process that also waits for another key is <b>blocked</b>. Each of its
  * requests reserves its free keys until the next one is due, or it would starve.
  * <li>A caller that gives up <b>leaves</b> the queues, or passes its place on to the next
- * caller for the same key.
+ * caller for the same key. If it was not the first, it reports what the first one has
+ * found.
  * <li>A caller with little or no wait time gets <b>extra rounds</b>, up to five in total,
- * until it knows a holder. Otherwise, all contenders could fail on a free lock.
+ * while it may win soon. Otherwise, all contenders could fail on a free lock.
  * <li>A <b>foreign holder</b>, such as Redisson, ignores the queue. A caller that waits
  * for one listens to all releases. Later callers pause first, to let it have a turn.
  * </ul>

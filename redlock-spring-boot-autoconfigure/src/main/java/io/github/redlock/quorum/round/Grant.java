@@ -46,9 +46,8 @@ public record Grant(Round round, Moment start, long token, Moment validSince, Du
 	/** How long the callers of one process may pass on a lock. */
 	private static final Duration MAX_BATCH_DURATION = Duration.ofMillis(100);
 
-	public static Grant first(Round won, Quorum quorum) {
-		return new Grant(won, won.start(), won.lastToken() - won.request().tokens() + 1, won.start(),
-				quorum.settings().validityOf(won.request().lease()));
+	public static Grant first(Round won) {
+		return new Grant(won, won.start(), won.lastToken() - won.request().tokens() + 1, won.start(), won.validity());
 	}
 
 	public Grant withValidity(Moment since, Duration length) {
@@ -67,11 +66,10 @@ public record Grant(Round round, Moment start, long token, Moment validSince, Du
 	 * is reserved, too little or too much time is left, the leases differ, or the batch
 	 * has ended
 	 */
-	public @Nullable Grant next(Duration lease, Duration atLeast, Quorum quorum) {
-		Moment now = quorum.clocks().now();
+	public @Nullable Grant next(Duration lease, Duration atLeast, Moment now) {
 		boolean batchEnded = this.token == this.round.lastToken()
 				|| this.round.start().until(now).compareTo(MAX_BATCH_DURATION) >= 0;
-		Duration consumed = quorum.settings().validityOf(lease).minus(remainingAt(now));
+		Duration consumed = this.round.validity().minus(remainingAt(now));
 		boolean sameLease = lease.equals(this.round.request().lease());
 		boolean remainingFits = !consumed.isNegative()
 				&& consumed.compareTo(Durations.divide(lease, CONSUMED_DIVISOR)) <= 0

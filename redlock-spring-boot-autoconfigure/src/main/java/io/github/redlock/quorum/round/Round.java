@@ -168,7 +168,7 @@ public final class Round {
 	}
 
 	private void confirmed(boolean agreed) {
-		boolean valid = this.quorum.settings().validityOf(this.request.lease()).compareTo(age()) > 0;
+		boolean valid = validity().compareTo(age()) > 0;
 		Verdict ifInTime = agreed ? Verdict.WON : Verdict.UNCONFIRMED;
 		decide(valid ? ifInTime : Verdict.TOO_LATE);
 	}
@@ -284,6 +284,10 @@ public final class Round {
 
 	long lastToken() {
 		return this.lastToken;
+	}
+
+	Duration validity() {
+		return this.quorum.settings().validityOf(this.request.lease());
 	}
 
 	private Duration age() {

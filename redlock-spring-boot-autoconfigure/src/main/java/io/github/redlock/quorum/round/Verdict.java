@@ -67,7 +67,7 @@ public enum Verdict {
 	}
 
 	/**
-	 * Return whether the masters reported when the lock can be free.
+	 * Return whether the round was lost to a holder or a reservation.
 	 */
 	public boolean isHeldOrReserved() {
 		return this == BUSY || this == RESERVED;

@@ -231,8 +231,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 	@Test
 	void missesNoAnnouncementDuringTheFirstRound() {
 		refused().end();
-		RetrySchedule next = schedule();
-		beginRound(next);
+		RetrySchedule next = begun();
 		next.roundBegins();
 		announceAll(0);
 		next.awaitTurn(LONG, List.of(), false);
@@ -348,8 +347,15 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	private void beginRound(RetrySchedule schedule) {
+		schedule.backOff(Duration.ZERO);
+		this.asked = 0;
+	}
+
+	private RetrySchedule begun() {
+		RetrySchedule schedule = schedule();
 		schedule.begin(Duration.ZERO);
 		this.asked = 0;
+		return schedule;
 	}
 
 	private RetrySchedule schedule() {
@@ -357,8 +363,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	private RetrySchedule waiting() {
-		RetrySchedule waiting = schedule();
-		beginRound(waiting);
+		RetrySchedule waiting = begun();
 		waiting.roundBegins();
 		waiting.awaitTurn(LONG, List.of(), false);
 		return waiting;

@@ -399,8 +399,8 @@ class RoundTests implements Clocks {
 
 	private List<Long> issuedTokens(Round won) {
 		return Stream
-			.iterate(Grant.first(won, this.quorum), Objects::nonNull,
-					(grant) -> grant.next(REQUEST.lease(), Duration.ZERO, this.quorum))
+			.iterate(Grant.first(won), Objects::nonNull,
+					(grant) -> grant.next(REQUEST.lease(), Duration.ZERO, this.quorum.clocks().now()))
 			.map(Grant::token)
 			.toList();
 	}
