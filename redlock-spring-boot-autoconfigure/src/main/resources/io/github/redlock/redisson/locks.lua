@@ -34,7 +34,11 @@
 -- In a cluster, all keys are on the same shard, since all of them contain the same hash tag.
 -- Redis converts numbers to text slowly. So constants are strings, and a number that is already a string is used as it is.
 -- With each call of the script, Redis allocates its functions anew, and each outer variable that they use. That would slow down every
--- lock, so there are few top-level functions, which use no outer variables.
+-- lock, so most functions are in three groups that are created on demand:
+--   voting      whether this master may vote; needed after a restart, and by the primary of a group
+--   queues      entering and leaving the queues; enough to hand a lock over to the next process
+--   occupancy   locks that are held or reserved; needed for refusals and renewals
+-- The script reads best from its end: the loop over the operations, then acquire and release.
 
 -- Returns whether this is a single server that has the same replication id as when is_member found that it may vote. That id is cheaper
 -- to read than the run_id. It changes with each start and each promotion, and sometimes without them.
@@ -50,11 +54,10 @@ local function is_known_member()
       and confirmed == run .. ' ' .. string.sub(info, label_end + 1, label_end + 40)
 end
 
--- Returns the functions that a free lock on a voting master does not need. Only those for acquisitions need the time.
-local function slow_path(time)
+-- Returns the functions that decide whether this master votes. Only abstention needs the time.
+local function voting(time)
   local call, info = redis.call
-  local run_field, full_reservation, quarantine, quarantine_after_restart, known, agreed_time =
-      string.match(ARGV[3] or '', '(%S+) (%d+) (%d+) (%d+) (%d) (%d+)')
+  local run_field, quarantine, quarantine_after_restart, known, agreed_time = string.match(ARGV[3], '(%S+) %d+ (%d+) (%d+) (%d) (%d+)')
   local group = run_field ~= 'run_id'
 
   -- Returns whether this run of the server may vote. If so, a single server stores its replication id, as a shortcut for later calls.
@@ -161,15 +164,135 @@ local function slow_path(time)
     return not admitted and recover(lease, member, prefix .. 'recovery', prefix .. 'blank') or nil
   end
 
+  -- The primary of a group may have forgotten a lock of another owner while it does not vote. So its reply is neither a vote nor a loss.
+  local function counts_renewals()
+    return not group or (is_member() and is_followed())
+  end
+
+  return {abstention = abstention, counts_renewals = counts_renewals}
+end
+
+local queue_functions
+
+-- Returns the functions for the queues of processes. All operations of a call share them.
+local function queues()
+  if queue_functions then
+    return queue_functions
+  end
+  local call = redis.call
+
   -- Notifies a process that a lock is free, and how many processes are ahead of it.
   local function announce(lock, process, ahead)
     call('publish', '{redlock}:process:' .. process, ahead .. ' ' .. lock)
   end
 
-  local function leave_queue(lock, process)
+  local function leave(lock, process)
     call('zrem', 'redlock:queue:' .. lock, process)
     call('zrem', 'redlock:asked:' .. lock, process)
   end
+
+  local function is_reserved_for(lock, process)
+    return string.match(call('get', 'redlock:turn:' .. lock) or '', '%S+') == process
+  end
+
+  -- Enters a process into the queue of a lock, or raises its ticket. It is alive, so it cannot miss an earlier reservation.
+  -- Waiting processes ask once a second. One that has not asked for ten seconds has crashed, and is removed.
+  local function enter(lock, process, ticket, time)
+    local queue, asked, second = 'redlock:queue:' .. lock, 'redlock:asked:' .. lock, (time or call('time'))[1]
+    if tonumber(call('zscore', queue, process) or 0) < tonumber(ticket) then
+      call('zadd', queue, ticket, process)
+    end
+    -- first, so that a process can keep waiting on a master whose memory is full: it accepts this write, and then all further ones
+    call('pexpire', queue, '10000')
+    call('zadd', asked, second, process)
+    call('pexpire', asked, '10000')
+    local oldest = call('zrange', asked, '0', '0', 'withscores')
+    while second - oldest[2] > 10 do
+      leave(lock, oldest[1])
+      oldest = call('zrange', asked, '0', '0', 'withscores')
+    end
+    if is_reserved_for(lock, process) then
+      call('del', 'redlock:turn:' .. lock)
+    end
+  end
+
+  -- Returns whether each of the locks has a queue in which the process is the first, with this ticket.
+  local function is_first(first, last, process, ticket)
+    for i = first, last do
+      local head = call('zrange', 'redlock:queue:' .. KEYS[i], '0', '0', 'withscores')
+      if head[1] ~= process or tonumber(head[2]) ~= tonumber(ticket) then
+        return false
+      end
+    end
+    return true
+  end
+
+  -- Removes the first process from the queues of its locks, and ends its reservations. Returns the largest ticket before that.
+  local function dequeue(first, last, process)
+    local largest_ticket = 0
+    for i = first, last do
+      largest_ticket = math.max(largest_ticket, call('zrange', 'redlock:queue:' .. KEYS[i], '-1', '-1', 'withscores')[2])
+      leave(KEYS[i], process)
+      if is_reserved_for(KEYS[i], process) then
+        call('del', 'redlock:turn:' .. KEYS[i])
+      end
+    end
+    return largest_ticket
+  end
+
+  -- After a round that was lost to other callers, the process is still waiting, so it enters the queue of a lock that it has released.
+  -- Otherwise, it leaves the queue, unless it has a newer ticket by now. If the lock is free, the first eight processes in the queue are
+  -- notified of their position, or only the first one if this process is still waiting.
+  local function after_release(lock, process, ticket, stay_queued, released)
+    local queue = 'redlock:queue:' .. lock
+    if stay_queued then
+      if released and ticket ~= '0' then
+        enter(lock, process, ticket)
+      end
+    elseif tonumber(call('zscore', queue, process) or math.huge) <= tonumber(ticket) then
+      leave(lock, process)
+    end
+    local waiting = call('zrange', queue, '0', stay_queued and '0' or '7')
+    local head = waiting[1]
+    if not head or call('exists', lock) == 1 then
+      return
+    end
+    -- the first process already knows that the lock is free if it has released it, or has a reservation
+    if (stay_queued and head == process) or (not released and is_reserved_for(lock, head)) then
+      return
+    end
+    -- backwards, since Redis writes to the last of these connections first
+    for position = #waiting, 1, -1 do
+      announce(lock, waiting[position], position - 1)
+    end
+  end
+
+  -- Enters a process into the queues of locks that it has just released, unless all of them are empty.
+  -- Returns the largest number of processes that are ahead of it in any of them.
+  local function rejoin(first, last, process, ticket)
+    local existing, ahead = 0, 0
+    for i = first, last do
+      existing = existing + call('exists', 'redlock:queue:' .. KEYS[i])
+    end
+    if existing == 0 then
+      return 0
+    end
+    for i = first, last do
+      enter(KEYS[i], process, ticket)
+      ahead = math.max(ahead, call('zrank', 'redlock:queue:' .. KEYS[i], process))
+    end
+    return ahead
+  end
+
+  queue_functions = {announce = announce, enter = enter, leave = leave, is_first = is_first, dequeue = dequeue,
+      after_release = after_release, rejoin = rejoin}
+  return queue_functions
+end
+
+-- Returns the functions for locks that are held or reserved. Only contend needs the time.
+local function occupancy(time)
+  local call, counts_renewals = redis.call
+  local full_reservation = time and string.match(ARGV[3], ' (%d+)')
 
   -- Reserves a free lock for a process. The kind is 'next' if it is expected to acquire the lock, or 'blocked' if it waits for another one.
   local function reserve(lock, process, ms, kind)
@@ -189,7 +312,7 @@ local function slow_path(time)
       if left > 0 and left <= length * 1000 then
         return kind == 'blocked' and math.huge or left
       end
-      leave_queue(lock, head)
+      queues().leave(lock, head)
       head = call('zrange', queue, '0', '0')[1]
       -- others may have crashed with it
       reservation = math.ceil(math.min(length, reservation) / 2)
@@ -198,33 +321,8 @@ local function slow_path(time)
       return 0
     end
     reserve(lock, head, reservation, 'next')
-    announce(lock, head, 0)
+    queues().announce(lock, head, 0)
     return reservation * 1000
-  end
-
-  local function is_reserved_for(lock, process)
-    return string.match(call('get', 'redlock:turn:' .. lock) or '', '%S+') == process
-  end
-
-  -- Enters a process into the queue of a lock, or raises its ticket. It is alive, so it cannot miss an earlier reservation.
-  -- Waiting processes ask once a second. One that has not asked for ten seconds has crashed, and is removed.
-  local function enter_queue(lock, process, ticket)
-    local queue, asked, second = 'redlock:queue:' .. lock, 'redlock:asked:' .. lock, (time or call('time'))[1]
-    if tonumber(call('zscore', queue, process) or 0) < tonumber(ticket) then
-      call('zadd', queue, ticket, process)
-    end
-    -- first, so that a process can keep waiting on a master whose memory is full: it accepts this write, and then all further ones
-    call('pexpire', queue, '10000')
-    call('zadd', asked, second, process)
-    call('pexpire', asked, '10000')
-    local oldest = call('zrange', asked, '0', '0', 'withscores')
-    while second - oldest[2] > 10 do
-      leave_queue(lock, oldest[1])
-      oldest = call('zrange', asked, '0', '0', 'withscores')
-    end
-    if is_reserved_for(lock, process) then
-      call('del', 'redlock:turn:' .. lock)
-    end
   end
 
   -- Enters a process into the queues of all its locks. 'held' is whether others hold any of them.
@@ -233,7 +331,7 @@ local function slow_path(time)
     local others, largest_ticket, reserved = 0, 0, 0
     for i = first, last do
       local queue = 'redlock:queue:' .. KEYS[i]
-      enter_queue(KEYS[i], process, ticket)
+      queues().enter(KEYS[i], process, ticket, time)
       if not held and call('zrank', queue, process) > 0 then
         reserved = math.max(reserved, reserve_or_evict(KEYS[i], process))
       end
@@ -316,62 +414,20 @@ local function slow_path(time)
     end
     if not inspection then
       for i = first, last do
-        leave_queue(KEYS[i], string.sub(owner, 1, 8))
+        queues().leave(KEYS[i], string.sub(owner, 1, 8))
       end
     end
     return nil, lease, largest_ticket
   end
 
-  -- After a round that was lost to other callers, the process is still waiting, so it enters the queue of a lock that it has released.
-  -- Otherwise, it leaves the queue, unless it has a newer ticket by now. If the lock is free, the first eight processes in the queue are
-  -- notified of their position, or only the first one if this process is still waiting.
-  local function update_queue(lock, process, ticket, stay_queued, released)
-    local queue = 'redlock:queue:' .. lock
-    if stay_queued then
-      if released and ticket ~= '0' then
-        enter_queue(lock, process, ticket)
-      end
-    elseif tonumber(call('zscore', queue, process) or math.huge) <= tonumber(ticket) then
-      leave_queue(lock, process)
-    end
-    local waiting = call('zrange', queue, '0', stay_queued and '0' or '7')
-    local head = waiting[1]
-    if not head or call('exists', lock) == 1 then
-      return
-    end
-    -- the first process already knows that the lock is free if it has released it, or has a reservation
-    if (stay_queued and head == process) or (not released and is_reserved_for(lock, head)) then
-      return
-    end
-    -- backwards, since Redis writes to the last of these connections first
-    for position = #waiting, 1, -1 do
-      announce(lock, waiting[position], position - 1)
-    end
-  end
-
-  -- Enters a process into the queues of locks that it has just released, unless all of them are empty.
-  -- Returns the largest number of processes that are ahead of it in any of them.
-  local function rejoin(first, last, process, ticket)
-    local queues, ahead = 0, 0
-    for i = first, last do
-      queues = queues + call('exists', 'redlock:queue:' .. KEYS[i])
-    end
-    if queues == 0 then
-      return 0
-    end
-    for i = first, last do
-      enter_queue(KEYS[i], process, ticket)
-      ahead = math.max(ahead, call('zrank', 'redlock:queue:' .. KEYS[i], process))
-    end
-    return ahead
-  end
-
-  -- Executes any other operation, which requires that the owner still holds all locks. Returns 1 if it does, 0 if nothing was changed, or
-  -- '-' if a renewal does not count.
+  -- Executes 'extend' or 'confirm' if the owner still holds all locks. Returns 1 if it does, 0 if nothing was changed, or '-' if a renewal
+  -- does not count.
   local function update(name, first, last, owner, ...)
-    -- The primary of a group may have forgotten a lock of another owner while it does not vote. So its reply is neither a vote nor a loss.
-    if name == 'extend' and group and not (is_member() and is_followed()) then
-      return '-'
+    if name == 'extend' then
+      counts_renewals = counts_renewals or voting().counts_renewals
+      if not counts_renewals() then
+        return '-'
+      end
     end
 
     for i = first, last do
@@ -412,7 +468,7 @@ local function slow_path(time)
     return 1
   end
 
-  return {abstention = abstention, is_owner = is_owner, contend = contend, update_queue = update_queue, rejoin = rejoin, update = update}
+  return {is_owner = is_owner, contend = contend, update = update}
 end
 
 -- Acquires all locks or none. A lease of 0 ms only inspects them.
@@ -431,24 +487,27 @@ end
 --   recovering ms step                                      in quarantine for this long; by how many ms the clock was set, or 0
 --   new since ms                                            without data since then, and for this long
 --   unreplicated                                            a primary that no replica has acknowledged for 10 s
-local function acquire(slow_path, time, first, last, owner, lease, proposal, retention, ticket, tokens)
+local function acquire(time, first, last, owner, lease, proposal, retention, ticket, tokens)
   local call = redis.call
   local tombstone = 'redlock:void:' .. KEYS[first] .. ':' .. owner
   local largest_token, largest_ticket = 0, 0
-  local occupied = 0
+  local existing = 0
   for i = first, last do
     local stored = call('get', 'redlock:token:' .. KEYS[i])
     if stored then
       largest_token = math.max(largest_token, stored)
     end
-    occupied = occupied + call('exists', KEYS[i], 'redlock:queue:' .. KEYS[i], tombstone)
+    existing = existing + call('exists', KEYS[i], 'redlock:queue:' .. KEYS[i], tombstone)
   end
-  if occupied > 0 then
+  -- if the process is the first in n queues, and only n keys exist, there is neither a holder nor a tombstone
+  if existing == last - first + 1 and queues().is_first(first, last, string.sub(owner, 1, 8), ticket) then
+    largest_ticket = queues().dequeue(first, last, string.sub(owner, 1, 8))
+  elseif existing > 0 then
     if call('exists', tombstone) == 1 then
       return 'released'
     end
     local refusal
-    refusal, lease, largest_ticket = slow_path(time).contend(first, last, owner, lease, largest_token, ticket)
+    refusal, lease, largest_ticket = occupancy(time).contend(first, last, owner, lease, largest_token, ticket)
     if refusal then
       return refusal
     end
@@ -473,7 +532,7 @@ end
 -- Arguments: the number of unanswered requests, the lease in ms, the ticket or 0 to change no queue, whether the process stays in the
 -- queues (1 or 0).
 -- Returns 1 if the owner held any of the locks, or else 0.
-local function release(slow_path, first, last, owner, unanswered, lease, ticket, stay_queued)
+local function release(first, last, owner, unanswered, lease, ticket, stay_queued)
   local call, released = redis.call, false
   for i = first, last do
     -- the channel of Redisson's own lock
@@ -481,7 +540,7 @@ local function release(slow_path, first, last, owner, unanswered, lease, ticket,
         or 'redisson_lock__channel:{' .. KEYS[i] .. '}'
     local removed = redis.pcall('hdel', KEYS[i], owner)
     -- nobody owns a key of another type, but other errors must be reported
-    if removed ~= 1 and removed ~= 0 and slow_path().is_owner(KEYS[i], owner) == 1 then
+    if removed ~= 1 and removed ~= 0 and occupancy().is_owner(KEYS[i], owner) == 1 then
       removed = call('hdel', KEYS[i], owner)
     end
     if removed == 1 then
@@ -489,7 +548,7 @@ local function release(slow_path, first, last, owner, unanswered, lease, ticket,
       released = true
     end
     if stay_queued == '1' or call('exists', 'redlock:queue:' .. KEYS[i]) == 1 then
-      slow_path().update_queue(KEYS[i], string.sub(owner, 1, 8), ticket, stay_queued == '1', removed == 1)
+      queues().after_release(KEYS[i], string.sub(owner, 1, 8), ticket, stay_queued == '1', removed == 1)
     end
   end
   -- a single unanswered request has arrived if the owner held a lock
@@ -513,18 +572,18 @@ while position <= #ARGV[1] do
     end
     if not votes then
       local lease = arg1
-      succeeded, reply = pcall(slow_path(time).abstention, lease)
+      succeeded, reply = pcall(voting(time).abstention, lease)
       votes = succeeded and not reply
     end
     if votes then
-      succeeded, reply = pcall(acquire, slow_path, time, first, last, owner, arg1, arg2, arg3, arg4, arg5)
+      succeeded, reply = pcall(acquire, time, first, last, owner, arg1, arg2, arg3, arg4, arg5)
     end
   elseif name == 'release' then
-    succeeded, reply = pcall(release, slow_path, first, last, owner, arg1, arg2, arg3, arg4)
+    succeeded, reply = pcall(release, first, last, owner, arg1, arg2, arg3, arg4)
   elseif name == 'rejoin' then
-    succeeded, reply = pcall(slow_path().rejoin, first, last, string.sub(owner, 1, 8), arg1)
+    succeeded, reply = pcall(queues().rejoin, first, last, string.sub(owner, 1, 8), arg1)
   else
-    update = update or slow_path().update
+    update = update or occupancy().update
     succeeded, reply = pcall(update, name, first, last, owner, arg1, arg2)
   end
   replies = replies .. '\n' .. (succeeded and reply or '!' .. string.gsub(reply, '%s+', ' '))

@@ -18,6 +18,7 @@ package io.github.redlock.memory;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -310,6 +311,23 @@ class LockTableTests {
 	}
 
 	@Test
+	void scriptEndsAReservationWhenItGrantsTheLock() {
+		try (RedisMasters redis = RedisMasters.start(1); RedissonMasters scripts = scripts(redis.get(0))) {
+			LockNode master = scripts.nodes().get(0);
+			MasterProbe probe = MasterProbe.of(redis.get(0));
+			LockRequest holder = request("holder", 1);
+			LockRequest first = request("first---", 10);
+			await(master.acquire(holder, 1));
+			await(master.acquire(first, 1));
+			await(master.release(holder, 0, false));
+			await(master.acquire(request("second--", 20), 1));
+			assertThat(probe.command("EXISTS", "redlock:turn:lock:key")).isEqualTo(":1");
+			assertThat(await(master.acquire(first, 1)).reply()).isInstanceOf(Granted.class);
+			assertThat(probe.command("EXISTS", "redlock:turn:lock:key")).isEqualTo(":0");
+		}
+	}
+
+	@Test
 	void scriptKeepsAProcessWaitingIfTheMemoryIsFull() {
 		try (RedisMasters redis = RedisMasters.start(1); RedissonMasters scripts = scripts(redis.get(0))) {
 			LockNode master = scripts.nodes().get(0);
@@ -348,6 +366,8 @@ class LockTableTests {
 		});
 
 		private final List<LockRequest> granted = new ArrayList<>();
+
+		private final Map<String, Integer> tickets = new HashMap<>();
 
 		private int owners;
 
@@ -391,7 +411,10 @@ class LockTableTests {
 				case 1 -> List.of(this.name + "b");
 				default -> List.of(this.name + "a");
 			};
-			return new LockRequest(keys, process + "-" + this.owners++, LEASE).withTicket(1 + this.random.nextInt(50));
+			// as in the engine, a process usually asks again with the same ticket
+			int ticket = this.tickets.merge(process, 1 + this.random.nextInt(50),
+					(former, another) -> (this.random.nextInt(3) == 0) ? another : former);
+			return new LockRequest(keys, process + "-" + this.owners++, LEASE).withTicket(ticket);
 		}
 
 		private String step(LockRequest request) {
@@ -410,6 +433,11 @@ class LockTableTests {
 			if (this.random.nextInt(6) == 0) {
 				this.last = "behind " + await(this.master.rejoinQueues(request));
 				return "behind " + this.table.rejoinQueues(request);
+			}
+			if (this.random.nextInt(8) == 0) {
+				// the release of a lost round overtakes its request
+				await(this.master.release(request, 1, true));
+				this.table.release(request, 1, true);
 			}
 			return acquire(request);
 		}
