@@ -214,6 +214,7 @@ final class Acquisition implements CallerQueues.Caller {
 		LockRequest request = newRequest(tokens);
 		Moment now = this.quorum.clocks().now();
 		long time = this.quorum.agreedTime();
+		// if the time is unknown, the round chooses its token after the replies
 		long proposal = (time != 0) ? Math.max(time, this.largestToken + tokens) : 0;
 		this.rounds++;
 		this.round = new Round(this.quorum, request, now, proposal, this.retries.maxBackOff());
@@ -352,6 +353,7 @@ final class Acquisition implements CallerQueues.Caller {
 		((successor() != null) ? release : Futures.done()).whenComplete((released, failure) -> leave());
 	}
 
+	// in the same task as the release, so that both travel in one message
 	void rejoinForSuccessor() {
 		Acquisition next = successor();
 		if (next != null) {

@@ -82,8 +82,8 @@ public final class RetrySchedule {
 	/** The masters on which this process may be next, since the last round began. */
 	private final BitSet ready = new BitSet();
 
-	/** The longest pause that the announcements since then allow. */
-	private Duration announcedLimit = POLL_INTERVAL;
+	/** The longest pause that the announcements since then allow, if there are any. */
+	private @Nullable Duration announcedLimit;
 
 	private State state = State.NOT_WAKEABLE;
 
@@ -100,8 +100,8 @@ public final class RetrySchedule {
 	/** How many rounds in a row were lost without a holder or a reservation. */
 	private int backOffAttempts;
 
-	/** Whether the next round is a poll, as far as is known since the last one began. */
-	private boolean nextIsPoll;
+	/** Whether the last round suggests that the lock is free before a poll is due. */
+	private boolean freeSoon;
 
 	/** When the lease that a round last found expires, by the monotonic clock. */
 	private @Nullable Long holderExpiry;
@@ -146,6 +146,7 @@ public final class RetrySchedule {
 		if (!this.announcements.hadForeignHolder(this.keys)) {
 			this.announcements.register(this.keys, this);
 			this.state = State.REJOINING;
+			this.announcedLimit = POLL_INTERVAL;
 			this.postponedRound = new CompletableFuture<>();
 			this.quorum.masters().forEach((master) -> master.rejoinQueues(request, (ahead) -> rejoined(master, ahead)));
 		}
@@ -180,8 +181,7 @@ public final class RetrySchedule {
 		this.pauseTimer.cancel();
 		this.state = State.NOT_WAKEABLE;
 		this.ready.clear();
-		this.announcedLimit = POLL_INTERVAL;
-		this.nextIsPoll = true;
+		this.announcedLimit = null;
 	}
 
 	/**
@@ -192,7 +192,7 @@ public final class RetrySchedule {
 		this.postponedRound.complete(null);
 		Duration expected = verdict.isHeldOrReserved() ? replies.majorityFreeAfter() : randomBackOff();
 		this.backOffAttempts = verdict.isHeldOrReserved() ? 0 : this.backOffAttempts + 1;
-		classifyNextRound(verdict, expected);
+		recordExpiry(verdict, expected);
 		Duration pause = Durations.min(expected, longest);
 		if (verdict.isContended()) {
 			awaitTurn(pause, replies.masters(Granted.class::isInstance), replies.hasForeignHolder());
@@ -203,14 +203,14 @@ public final class RetrySchedule {
 	}
 
 	// a lease that is about to expire suggests a free lock, unless its holder renews it
-	private void classifyNextRound(Verdict verdict, Duration freeAfter) {
+	private void recordExpiry(Verdict verdict, Duration freeAfter) {
 		boolean renewed = false;
 		if (verdict == Verdict.BUSY) {
 			long expiry = this.quorum.clocks().nanoTime() + Durations.min(freeAfter, DISTANT_FUTURE).toNanos();
 			renewed = this.holderExpiry != null && expiry - this.holderExpiry > this.quorum.nodeTimeout().toNanos();
 			this.holderExpiry = expiry;
 		}
-		this.nextIsPoll &= renewed || freeAfter.compareTo(POLL_INTERVAL) >= 0;
+		this.freeSoon = !renewed && freeAfter.compareTo(POLL_INTERVAL) < 0;
 	}
 
 	/**
@@ -227,7 +227,6 @@ public final class RetrySchedule {
 	// ignores announcements, which the release of the lost round itself can cause
 	void backOff(Duration pause) {
 		this.state = State.NOT_WAKEABLE;
-		this.nextIsPoll = false;
 		pauseFor(Durations.min(pause, POLL_INTERVAL));
 	}
 
@@ -261,8 +260,7 @@ public final class RetrySchedule {
 	}
 
 	private void askWithin(Duration limit) {
-		this.nextIsPoll = false;
-		this.announcedLimit = Durations.min(this.announcedLimit, limit);
+		this.announcedLimit = Durations.min(longestPause(), limit);
 		// the timer of a pause that has elapsed may still wait behind other callers
 		boolean sooner = limit.isZero() || limit.toNanos() < this.pauseEnd - this.quorum.clocks().nanoTime();
 		if (this.state == State.POLL_DUE || (this.state == State.AWAITING_TURN && sooner)) {
@@ -272,7 +270,11 @@ public final class RetrySchedule {
 
 	private void pauseUntilReady(Duration longest) {
 		this.state = State.AWAITING_TURN;
-		pauseFor(Durations.min(longest, this.announcedLimit));
+		pauseFor(Durations.min(longest, longestPause()));
+	}
+
+	private Duration longestPause() {
+		return (this.announcedLimit != null) ? this.announcedLimit : POLL_INTERVAL;
 	}
 
 	private void pauseFor(Duration pause) {
@@ -286,7 +288,8 @@ public final class RetrySchedule {
 	}
 
 	private void roundIsDue() {
-		this.state = this.nextIsPoll ? State.POLL_DUE : State.NOT_WAKEABLE;
+		boolean poll = this.state == State.AWAITING_TURN && this.announcedLimit == null && !this.freeSoon;
+		this.state = poll ? State.POLL_DUE : State.NOT_WAKEABLE;
 		this.onRoundDue.run();
 	}
 
