@@ -35,7 +35,6 @@ import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.Reserved;
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.LockRequest;
-import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.redisson.MasterAddress;
 import io.github.redlock.redisson.RedissonMasters;
 import io.github.redlock.redisson.RedissonSettings;
@@ -55,8 +54,11 @@ class LockTableTests {
 
 	private static final Duration LEASE = Duration.ofSeconds(10);
 
-	/** While steps follow each other faster, no reservation expires unexpectedly. */
-	private static final Duration SHORTER_THAN_A_TURN = Duration.ofMillis(40);
+	/**
+	 * Reservations last this many times longer on the server than in the table, so that
+	 * they only expire when a test advances the time.
+	 */
+	private static final int SLOW_MOTION = 1000;
 
 	private static final int SEQUENCES = 300;
 
@@ -242,14 +244,13 @@ class LockTableTests {
 	}
 
 	@Test
-	void repliesLikeTheScript() throws Exception {
+	void repliesLikeTheScript() {
 		try (RedisMasters redis = RedisMasters.start(1); RedissonMasters scripts = scripts(redis.get(0))) {
 			LockNode master = scripts.nodes().get(0);
-			int compared = 0;
+			MasterProbe probe = MasterProbe.of(redis.get(0));
 			for (int seed = 0; seed < SEQUENCES; seed++) {
-				compared += new Sequence(seed, master).compare();
+				new Sequence(seed, master, probe).compare();
 			}
-			assertThat(compared).as("compared steps").isGreaterThan(5 * SEQUENCES);
 		}
 	}
 
@@ -342,7 +343,7 @@ class LockTableTests {
 	private static RedissonMasters scripts(RedisMaster master) {
 		return new RedissonMasters(List.of(new MasterAddress(master.address(), master.address(), null, null, 0)),
 				new RedissonSettings("lock:", Duration.ofSeconds(5), Duration.ofHours(1), Duration.ofMinutes(1),
-						Duration.ofMillis(25), false, "test"));
+						Duration.ofMillis(25 * SLOW_MOTION), false, "test"));
 	}
 
 	private static <T> T await(CompletionStage<T> stage) {
@@ -356,13 +357,30 @@ class LockTableTests {
 
 		private static final int STEPS = 40;
 
+		/** A whole reservation expires after three ticks, and a halved one after two. */
+		private static final long TICK_MICROS = 20_000;
+
+		/** The reservation of a blocked process outlasts all ticks of a sequence. */
+		private static final String AGE_RESERVATIONS = """
+				for _, key in ipairs(KEYS) do
+				  local process, expiry, rest = string.match(redis.call('get', key) or '', '(%S+) (%d+) (%d+ next)')
+				  if process then
+				    redis.call('set', key, string.format('%s %.0f %s', process, expiry - ARGV[1], rest))
+				  end
+				end
+				return 1""";
+
 		private final Random random;
 
 		private final String name;
 
 		private final LockNode master;
 
-		private final LockTable table = new LockTable(Clocks.system()::wallMicros, (key, process, ahead) -> {
+		private final MasterProbe probe;
+
+		private long micros = 1;
+
+		private final LockTable table = new LockTable(() -> this.micros, (key, process, ahead) -> {
 		});
 
 		private final List<LockRequest> granted = new ArrayList<>();
@@ -373,35 +391,33 @@ class LockTableTests {
 
 		private String last = "";
 
-		Sequence(int seed, LockNode master) {
+		Sequence(int seed, LockNode master, MasterProbe probe) {
 			this.random = new Random(seed);
 			this.name = "sequence-" + seed + "-";
 			this.master = master;
+			this.probe = probe;
 		}
 
-		/**
-		 * Compare the replies until the steps have taken so long that the replies may
-		 * differ.
-		 * @return the number of compared steps
-		 */
-		int compare() throws InterruptedException {
+		void compare() {
 			List<String> steps = new ArrayList<>();
-			long since = System.nanoTime();
 			for (int i = 0; i < STEPS; i++) {
-				if (this.random.nextInt(150) == 0) {
-					Thread.sleep(60);
-					since = System.nanoTime();
+				if (this.random.nextInt(3) == 0) {
+					tick();
+					steps.add("tick");
 				}
 				LockRequest request = request();
 				String expected = step(request);
-				String reply = this.last;
-				if (System.nanoTime() - since > SHORTER_THAN_A_TURN.toNanos()) {
-					break;
-				}
-				steps.add(request + ": " + reply);
-				assertThat(reply).as(String.join("\n", steps)).isEqualTo(expected);
+				steps.add(request + ": " + this.last);
+				assertThat(this.last).as(() -> String.join("\n", steps)).isEqualTo(expected);
 			}
-			return steps.size();
+		}
+
+		private void tick() {
+			this.micros += TICK_MICROS;
+			String prefix = "redlock:turn:lock:" + this.name;
+			assertThat(this.probe.command("EVAL", AGE_RESERVATIONS, "2", prefix + "a", prefix + "b",
+					Long.toString(TICK_MICROS * SLOW_MOTION)))
+				.isEqualTo(":1");
 		}
 
 		private LockRequest request() {
