@@ -75,9 +75,10 @@ final class ProcessQueue {
 	}
 
 	/**
-	 * Add a process, or give it the ticket if that is larger. Its request shows that it
-	 * is alive, so it cannot miss an earlier reservation. Processes that no longer ask
-	 * are removed.
+	 * Add a process, or give it the ticket if that is larger. Its reservation, if any, is
+	 * cleared: it has asked, so it must not be evicted. Processes that no longer ask are
+	 * removed. When the script grants a key to the first process, it leaves that cleanup
+	 * to the next request of a waiter.
 	 * @param now the time in microseconds
 	 */
 	void enter(String process, long ticket, long now) {

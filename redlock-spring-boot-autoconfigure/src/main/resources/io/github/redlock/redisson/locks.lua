@@ -35,7 +35,7 @@
 -- Redis converts numbers to text slowly. So constants are strings, and a number that is already a string is used as it is.
 -- With each call of the script, Redis allocates its functions anew, and each outer variable that they use. That would slow down every
 -- lock, so most functions are in three groups that are created on demand:
---   voting      whether this master may vote; needed after a restart, and by the primary of a group
+--   voting      whether this master may vote; needed after a restart, for renewals, and by the primary of a group
 --   queues      entering and leaving the queues; enough to hand a lock over to the next process
 --   occupancy   locks that are held or reserved; needed for refusals and renewals
 -- The script reads best from its end: the loop over the operations, then acquire and release.
@@ -56,7 +56,8 @@ end
 
 -- Returns the functions that decide whether this master votes. Only abstention needs the time.
 local function voting(time)
-  local call, info = redis.call
+  local call = redis.call
+  local info
   local run_field, quarantine, quarantine_after_restart, known, agreed_time = string.match(ARGV[3], '(%S+) %d+ (%d+) (%d+) (%d) (%d+)')
   local group = run_field ~= 'run_id'
 
@@ -195,7 +196,8 @@ local function queues()
     return string.match(call('get', 'redlock:turn:' .. lock) or '', '%S+') == process
   end
 
-  -- Enters a process into the queue of a lock, or raises its ticket. It is alive, so it cannot miss an earlier reservation.
+  -- Enters a process into the queue of a lock, or raises its ticket. Its reservation, if any, is cleared: it has asked, so it
+  -- must not be evicted when that reservation expires.
   -- Waiting processes ask once a second. One that has not asked for ten seconds has crashed, and is removed.
   local function enter(lock, process, ticket, time)
     local queue, asked, second = 'redlock:queue:' .. lock, 'redlock:asked:' .. lock, (time or call('time'))[1]
@@ -217,7 +219,7 @@ local function queues()
   end
 
   -- Returns whether each of the locks has a queue in which the process is the first, with this ticket.
-  local function is_first(first, last, process, ticket)
+  local function is_head(first, last, process, ticket)
     for i = first, last do
       local head = call('zrange', 'redlock:queue:' .. KEYS[i], '0', '0', 'withscores')
       if head[1] ~= process or tonumber(head[2]) ~= tonumber(ticket) then
@@ -284,14 +286,15 @@ local function queues()
     return ahead
   end
 
-  queue_functions = {announce = announce, enter = enter, leave = leave, is_first = is_first, dequeue = dequeue,
+  queue_functions = {announce = announce, enter = enter, leave = leave, is_head = is_head, dequeue = dequeue,
       after_release = after_release, rejoin = rejoin}
   return queue_functions
 end
 
 -- Returns the functions for locks that are held or reserved. Only contend needs the time.
 local function occupancy(time)
-  local call, counts_renewals = redis.call
+  local call = redis.call
+  local counts_renewals
   local full_reservation = time and string.match(ARGV[3], ' (%d+)')
 
   -- Reserves a free lock for a process. The kind is 'next' if it is expected to acquire the lock, or 'blocked' if it waits for another one.
@@ -499,8 +502,9 @@ local function acquire(time, first, last, owner, lease, proposal, retention, tic
     end
     existing = existing + call('exists', KEYS[i], 'redlock:queue:' .. KEYS[i], tombstone)
   end
-  -- if the process is the first in n queues, and only n keys exist, there is neither a holder nor a tombstone
-  if existing == last - first + 1 and queues().is_first(first, last, string.sub(owner, 1, 8), ticket) then
+  -- A shortcut for contend, for the usual hand-over. If each lock has a queue, and 'existing' has counted nothing else, there is neither
+  -- a holder nor a tombstone. The ticket must match, since a newer one may move the process back in the queue.
+  if ticket ~= '0' and existing == last - first + 1 and queues().is_head(first, last, string.sub(owner, 1, 8), ticket) then
     largest_ticket = queues().dequeue(first, last, string.sub(owner, 1, 8))
   elseif existing > 0 then
     if call('exists', tombstone) == 1 then

@@ -146,6 +146,7 @@ public final class RetrySchedule {
 		if (!this.announcements.hadForeignHolder(this.keys)) {
 			this.announcements.register(this.keys, this);
 			this.state = State.REJOINING;
+			// the first round is never a poll, even if no master replies
 			this.announcedLimit = POLL_INTERVAL;
 			this.postponedRound = new CompletableFuture<>();
 			this.quorum.masters().forEach((master) -> master.rejoinQueues(request, (ahead) -> rejoined(master, ahead)));
