@@ -502,8 +502,8 @@ local function acquire(time, first, last, owner, lease, proposal, retention, tic
     end
     existing = existing + call('exists', KEYS[i], 'redlock:queue:' .. KEYS[i], tombstone)
   end
-  -- A shortcut for contend, for the usual hand-over. If each lock has a queue, and 'existing' has counted nothing else, there is neither
-  -- a holder nor a tombstone. The ticket must match, since a newer one may move the process back in the queue.
+  -- A shortcut for contend, for the usual hand-over. is_head proves that each lock has a queue. If 'existing' has counted nothing else,
+  -- there is neither a holder nor a tombstone. The ticket must match, since a newer one may move the process back in the queue.
   if ticket ~= '0' and existing == last - first + 1 and queues().is_head(first, last, string.sub(owner, 1, 8), ticket) then
     largest_ticket = queues().dequeue(first, last, string.sub(owner, 1, 8))
   elseif existing > 0 then

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ObjIntConsumer;
 
 import io.github.redlock.autoconfigure.MasterProbe;
 import io.github.redlock.quorum.master.AcquireReply;
@@ -244,12 +245,21 @@ class LockTableTests {
 	}
 
 	@Test
-	void repliesLikeTheScript() {
+	void repliesAndAnnouncesLikeTheScript() {
 		try (RedisMasters redis = RedisMasters.start(1); RedissonMasters scripts = scripts(redis.get(0))) {
 			LockNode master = scripts.nodes().get(0);
 			MasterProbe probe = MasterProbe.of(redis.get(0));
+			Queue<String> announced = new ConcurrentLinkedQueue<>();
+			for (String process : Sequence.PROCESSES) {
+				subscribe(master, process, (key, ahead) -> announced.add(key + " " + process + " " + ahead));
+			}
 			for (int seed = 0; seed < SEQUENCES; seed++) {
-				new Sequence(seed, master, probe).compare();
+				Sequence sequence = new Sequence(seed, master, probe);
+				sequence.compare();
+				Awaitility.await()
+					.pollInterval(Duration.ofMillis(1))
+					.untilAsserted(() -> assertThat(announced).containsExactlyInAnyOrderElementsOf(sequence.announced));
+				announced.clear();
 			}
 		}
 	}
@@ -264,10 +274,7 @@ class LockTableTests {
 			await(master.acquire(holder, 1));
 			for (int i = 0; i < 10; i++) {
 				String process = "waiter-" + i;
-				CompletableFuture<Void> subscribed = new CompletableFuture<>();
-				master.subscribe(process, () -> subscribed.complete(null),
-						(key, ahead) -> announced.add(process + " " + ahead));
-				await(subscribed);
+				subscribe(master, process, (key, ahead) -> announced.add(process + " " + ahead));
 				await(master.acquire(ask(process, 10 + i), 1));
 			}
 			this.table.release(holder, 0, false);
@@ -346,6 +353,12 @@ class LockTableTests {
 						Duration.ofMillis(25 * SLOW_MOTION), false, "test"));
 	}
 
+	private static void subscribe(LockNode master, String process, ObjIntConsumer<String> listener) {
+		CompletableFuture<Void> subscribed = new CompletableFuture<>();
+		master.subscribe(process, () -> subscribed.complete(null), listener);
+		await(subscribed);
+	}
+
 	private static <T> T await(CompletionStage<T> stage) {
 		return stage.toCompletableFuture().orTimeout(10, TimeUnit.SECONDS).join();
 	}
@@ -356,6 +369,8 @@ class LockTableTests {
 	private static final class Sequence {
 
 		private static final int STEPS = 40;
+
+		private static final List<String> PROCESSES = List.of("process0", "process1", "process2", "process3");
 
 		/** A whole reservation expires after three ticks, and a halved one after two. */
 		private static final long TICK_MICROS = 20_000;
@@ -378,10 +393,12 @@ class LockTableTests {
 
 		private final MasterProbe probe;
 
+		private final List<String> announced = new ArrayList<>();
+
 		private long micros = 1;
 
-		private final LockTable table = new LockTable(() -> this.micros, (key, process, ahead) -> {
-		});
+		private final LockTable table = new LockTable(() -> this.micros,
+				(key, process, ahead) -> this.announced.add(key + " " + process + " " + ahead));
 
 		private final List<LockRequest> granted = new ArrayList<>();
 
@@ -421,7 +438,7 @@ class LockTableTests {
 		}
 
 		private LockRequest request() {
-			String process = "process" + this.random.nextInt(4);
+			String process = PROCESSES.get(this.random.nextInt(PROCESSES.size()));
 			List<String> keys = switch (this.random.nextInt(5)) {
 				case 0 -> List.of(this.name + "a", this.name + "b");
 				case 1 -> List.of(this.name + "b");

@@ -82,7 +82,7 @@ public final class RetrySchedule {
 	/** The masters on which this process may be next, since the last round began. */
 	private final BitSet ready = new BitSet();
 
-	/** The longest pause that the announcements since then allow, if there are any. */
+	/** Limits the pause after an announcement or a rejoin. If set, no poll follows. */
 	private @Nullable Duration announcedLimit;
 
 	private State state = State.NOT_WAKEABLE;
@@ -146,7 +146,6 @@ public final class RetrySchedule {
 		if (!this.announcements.hadForeignHolder(this.keys)) {
 			this.announcements.register(this.keys, this);
 			this.state = State.REJOINING;
-			// the first round is never a poll, even if no master replies
 			this.announcedLimit = POLL_INTERVAL;
 			this.postponedRound = new CompletableFuture<>();
 			this.quorum.masters().forEach((master) -> master.rejoinQueues(request, (ahead) -> rejoined(master, ahead)));
@@ -193,7 +192,9 @@ public final class RetrySchedule {
 		this.postponedRound.complete(null);
 		Duration expected = verdict.isHeldOrReserved() ? replies.majorityFreeAfter() : randomBackOff();
 		this.backOffAttempts = verdict.isHeldOrReserved() ? 0 : this.backOffAttempts + 1;
-		recordExpiry(verdict, expected);
+		// a lease that is about to expire suggests a free lock, unless it is renewed
+		boolean renewed = verdict == Verdict.BUSY && detectRenewal(expected);
+		this.freeSoon = !renewed && expected.compareTo(POLL_INTERVAL) < 0;
 		Duration pause = Durations.min(expected, longest);
 		if (verdict.isContended()) {
 			awaitTurn(pause, replies.masters(Granted.class::isInstance), replies.hasForeignHolder());
@@ -203,15 +204,10 @@ public final class RetrySchedule {
 		}
 	}
 
-	// a lease that is about to expire suggests a free lock, unless its holder renews it
-	private void recordExpiry(Verdict verdict, Duration freeAfter) {
-		boolean renewed = false;
-		if (verdict == Verdict.BUSY) {
-			long expiry = this.quorum.clocks().nanoTime() + Durations.min(freeAfter, DISTANT_FUTURE).toNanos();
-			renewed = this.holderExpiry != null && expiry - this.holderExpiry > this.quorum.nodeTimeout().toNanos();
-			this.holderExpiry = expiry;
-		}
-		this.freeSoon = !renewed && freeAfter.compareTo(POLL_INTERVAL) < 0;
+	private boolean detectRenewal(Duration remainingLease) {
+		Long previous = this.holderExpiry;
+		this.holderExpiry = this.quorum.clocks().nanoTime() + Durations.min(remainingLease, DISTANT_FUTURE).toNanos();
+		return previous != null && this.holderExpiry - previous > this.quorum.nodeTimeout().toNanos();
 	}
 
 	/**
