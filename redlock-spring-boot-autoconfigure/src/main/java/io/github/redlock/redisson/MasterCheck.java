@@ -208,9 +208,7 @@ final class MasterCheck {
 			return new Misconfiguration(name, "denies the user a permission that locks require (" + denied + ")",
 					"Grant the user the permissions listed in docs/operations.md.");
 		}
-		String unknown = findReply(failure,
-				(text) -> text.startsWith("ERR unknown command") || text.contains("Unknown Redis command called from")
-						|| text.startsWith("ERR This instance has cluster support disabled"));
+		String unknown = findReply(failure, ServerError::isMissingCommand);
 		if (unknown != null) {
 			return new Misconfiguration(name, "lacks a command that locks require (" + unknown + ")",
 					"Remove 'rename-command' for the commands listed in docs/operations.md. If 'sentinel.nodes' or 'cluster.nodes' lists this server, write 'address' instead.");

@@ -37,8 +37,8 @@ final class ServerError {
 	private static final Pattern BEFORE = Pattern
 		.compile("(ERR Error running script \\(call to \\w+\\): )?(@user_script: ?\\d+: )*-?");
 
-	/** Since version 7, Redis puts it after the error. */
-	private static final Pattern AFTER = Pattern.compile(" script: \\w+, on @user_script:\\d+(?s:.*)");
+	/** Since version 7, Redis puts it after the error. Valkey 9.1 omits the digest. */
+	private static final Pattern AFTER = Pattern.compile(" script: (\\w+, )?on @user_script:\\d+(?s:.*)");
 
 	/** Redis quotes the whole script. */
 	private static final Pattern ARGUMENTS = Pattern.compile(", with args beginning with(?s:.*)");
@@ -131,6 +131,18 @@ final class ServerError {
 	static boolean isDenial(String text) {
 		return text.startsWith("NOPERM") || text.contains("-NOPERM") || text.contains("ACL failure in script")
 				|| text.contains("The user executing the script can't");
+	}
+
+	/**
+	 * Return whether an error says that the server lacks a command. Inside a script, the
+	 * text differs between Redis and Valkey.
+	 * @param text the error
+	 * @return whether it does
+	 */
+	static boolean isMissingCommand(String text) {
+		return text.startsWith("ERR unknown command") || text.contains("Unknown Redis command called from")
+				|| text.contains("Unknown command called from")
+				|| text.startsWith("ERR This instance has cluster support disabled");
 	}
 
 }

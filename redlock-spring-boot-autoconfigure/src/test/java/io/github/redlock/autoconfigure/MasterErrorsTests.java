@@ -116,10 +116,12 @@ class MasterErrorsTests {
 				await().until(() -> output.toString().contains("Connected to"));
 				assertThat(context.isActive()).isTrue();
 			}
+			// a busy Valkey 9.1 completes the handshake, so its error reaches the log
 			assertThat(lines(output, 0)).filteredOn((line) -> !line.startsWith("INFO") || line.contains("Connected to"))
 				.satisfiesExactly(
-						(line) -> assertThat(line).startsWith("WARN Cannot connect to the Redis master "
-								+ masters.get(0).address() + " (no usable answer in time"),
+						(line) -> assertThat(line)
+							.startsWith("WARN Cannot connect to the Redis master " + masters.get(0).address() + " (")
+							.containsAnyOf("no usable answer in time", "end it with 'SCRIPT KILL'"),
 						(line) -> assertThat(line)
 							.isEqualTo("INFO Connected to the Redis master " + masters.get(0).address()));
 		}
