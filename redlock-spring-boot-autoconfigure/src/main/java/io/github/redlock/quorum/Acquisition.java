@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 import io.github.redlock.RedLockException;
 import io.github.redlock.quorum.master.AcquireReply;
@@ -346,39 +347,38 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	/**
-	 * Leave now, or after the release if there is a successor. Otherwise, its request
-	 * could travel with the release, and foreign holders would never find the lock free.
+	 * Pass the lock on to the successor, or else release it, and leave the local queues.
+	 * @param release releases the lock on the masters
+	 * @return a future that completes once the lock is passed on or released
 	 */
-	void leaveAfter(CompletableFuture<Void> release) {
-		((successor() != null) ? release : Futures.done()).whenComplete((released, failure) -> leave());
-	}
-
-	// in the same task as the release, so that both travel in one message
-	void rejoinForSuccessor() {
-		Acquisition next = successor();
-		if (next != null) {
-			next.orFail(() -> next.retries.rejoin(next.newRequest(1)));
+	CompletableFuture<Void> handOver(Grant grant, Supplier<CompletableFuture<Void>> release) {
+		CompletableFuture<Void> mayLeave = Futures.done();
+		try {
+			Acquisition next = successor();
+			Grant passed = (next != null) ? grant.next(next.lease, next.options.atLeast(), this.quorum.clocks().now())
+					: null;
+			if (next != null && passed != null) {
+				// unlike leave(), this begins no round
+				this.context.callers().leave(this);
+				next.orFail(() -> next.succeed(passed));
+				return next.succeeded ? Futures.done() : release.get();
+			}
+			CompletableFuture<Void> released = release.get();
+			if (next != null) {
+				// its ticket travels in the same message as the release
+				next.orFail(() -> next.retries.rejoin(next.newRequest(1)));
+				// its round must not, or foreign holders would never find the lock free
+				mayLeave = released;
+			}
+			return released;
+		}
+		finally {
+			mayLeave.whenComplete((released, failure) -> leave());
 		}
 	}
 
 	private @Nullable Acquisition successor() {
 		return this.context.callers().successor(this);
-	}
-
-	/**
-	 * Leave the queues of this process, and pass the lock on to the next caller.
-	 * @return {@code false} if there is none, or if it has to ask the masters
-	 */
-	boolean passOn(Grant grant) {
-		Acquisition next = successor();
-		Grant passed = (next != null) ? grant.next(next.lease, next.options.atLeast(), this.quorum.clocks().now())
-				: null;
-		if (next == null || passed == null) {
-			return false;
-		}
-		this.context.callers().leave(this);
-		next.orFail(() -> next.succeed(passed));
-		return next.succeeded;
 	}
 
 	@Nullable LockWaiter waiter() {

@@ -264,40 +264,34 @@ final class LeaseKeeper {
 		if (this.released != null) {
 			return this.released;
 		}
-		CompletableFuture<Void> confirmed = Futures.done();
-		try {
-			if (minimum.compareTo(Duration.ZERO) > 0) {
-				retainFor(minimum);
-			}
-			else {
-				stop();
-				confirmed = this.lease.isLost() ? CompletableFuture.allOf(this.round.release()) : passOnOrRelease();
-			}
-			return confirmed;
+		this.released = Futures.done();
+		if (minimum.compareTo(Duration.ZERO) > 0) {
+			retainFor(minimum);
 		}
-		finally {
-			this.released = confirmed;
-			this.caller.leaveAfter(confirmed);
+		else if (this.lease.isLost()) {
+			stop();
+			this.released = CompletableFuture.allOf(this.round.release());
 		}
-	}
-
-	private CompletableFuture<Void> passOnOrRelease() {
-		if (this.caller.passOn(this.lease.grant())) {
-			return Futures.done();
+		else {
+			stop();
+			this.released = this.caller.handOver(this.lease.grant(), () -> this.round.release().thenAccept(this::log));
 		}
-		CompletableFuture<Void> confirmed = this.round.release().thenAccept(this::log);
-		this.caller.rejoinForSuccessor();
-		return confirmed;
+		return this.released;
 	}
 
 	private void retainFor(Duration minimum) {
-		this.quorum.loop().schedule(() -> {
-			stop();
-			this.round.release();
-		}, minimum);
-		this.retained = true;
-		if (!this.lease.options().renew()) {
-			scheduleRenewal(Duration.ZERO);
+		try {
+			this.quorum.loop().schedule(() -> {
+				stop();
+				this.round.release();
+			}, minimum);
+			this.retained = true;
+			if (!this.lease.options().renew()) {
+				scheduleRenewal(Duration.ZERO);
+			}
+		}
+		finally {
+			this.caller.leave();
 		}
 	}
 
