@@ -319,6 +319,25 @@ class LockTableTests {
 	}
 
 	@Test
+	void scriptRemovesACrashedProcessThatAHandOverHasLeftBehind() {
+		try (RedisMasters redis = RedisMasters.start(1); RedissonMasters scripts = scripts(redis.get(0))) {
+			LockNode master = scripts.nodes().get(0);
+			MasterProbe probe = MasterProbe.of(redis.get(0));
+			LockRequest holder = request("holder", 1);
+			LockRequest first = request("first---", 10);
+			await(master.acquire(holder, 1));
+			await(master.acquire(first, 1));
+			await(master.acquire(request("crashed-", 20), 1));
+			probe.command("ZINCRBY", "redlock:asked:lock:key", "-11", "crashed-");
+			await(master.release(holder, 0, false));
+			assertThat(await(master.acquire(first, 1)).reply()).isInstanceOf(Granted.class);
+			await(master.release(first, 0, false));
+			assertThat(await(master.acquire(request("next----", 30), 1)).reply()).isInstanceOf(Granted.class);
+			assertThat(probe.command("EXISTS", "redlock:queue:lock:key", "redlock:asked:lock:key")).isEqualTo(":0");
+		}
+	}
+
+	@Test
 	void scriptEndsAReservationWhenItGrantsTheLock() {
 		try (RedisMasters redis = RedisMasters.start(1); RedissonMasters scripts = scripts(redis.get(0))) {
 			LockNode master = scripts.nodes().get(0);
@@ -375,10 +394,12 @@ class LockTableTests {
 		/** A whole reservation expires after three ticks, and a halved one after two. */
 		private static final long TICK_MICROS = 20_000;
 
-		/** The reservation of a blocked process outlasts all ticks of a sequence. */
+		/** Ends the reservation of a blocked process, which outlasts all short ticks. */
+		private static final long LONG_TICK_MICROS = 1_100_000;
+
 		private static final String AGE_RESERVATIONS = """
 				for _, key in ipairs(KEYS) do
-				  local process, expiry, rest = string.match(redis.call('get', key) or '', '(%S+) (%d+) (%d+ next)')
+				  local process, expiry, rest = string.match(redis.call('get', key) or '', '(%S+) (%d+) (%d+ ' .. ARGV[2] .. ')')
 				  if process then
 				    redis.call('set', key, string.format('%s %.0f %s', process, expiry - ARGV[1], rest))
 				  end
@@ -419,8 +440,9 @@ class LockTableTests {
 			List<String> steps = new ArrayList<>();
 			for (int i = 0; i < STEPS; i++) {
 				if (this.random.nextInt(3) == 0) {
-					tick();
-					steps.add("tick");
+					long tick = (this.random.nextInt(8) == 0) ? LONG_TICK_MICROS : TICK_MICROS;
+					advance(tick);
+					steps.add(tick + " us later");
 				}
 				LockRequest request = request();
 				String expected = step(request);
@@ -429,11 +451,12 @@ class LockTableTests {
 			}
 		}
 
-		private void tick() {
-			this.micros += TICK_MICROS;
+		private void advance(long tick) {
+			this.micros += tick;
+			String kinds = (tick == LONG_TICK_MICROS) ? "%a+" : "next";
 			String prefix = "redlock:turn:lock:" + this.name;
 			assertThat(this.probe.command("EVAL", AGE_RESERVATIONS, "2", prefix + "a", prefix + "b",
-					Long.toString(TICK_MICROS * SLOW_MOTION)))
+					Long.toString(tick * SLOW_MOTION), kinds))
 				.isEqualTo(":1");
 		}
 
