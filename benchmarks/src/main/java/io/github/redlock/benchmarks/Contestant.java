@@ -36,8 +36,10 @@ final class Contestant implements AutoCloseable {
 	 * @throws IOException if it cannot be started
 	 */
 	Contestant(String classPath, String library) throws IOException {
-		this.child = new ProcessBuilder(System.getProperty("java.home") + "/bin/java", "-Xmx1g", "-cp", classPath,
-				ContestantApplication.class.getName(), library)
+		// Logback warns if it finds a configuration in the jars of both versions
+		String logging = "-Dlogback.configurationFile=" + Contestant.class.getResource("/logback.xml");
+		this.child = new ProcessBuilder(System.getProperty("java.home") + "/bin/java", "-Xmx1g", logging, "-cp",
+				classPath, ContestantApplication.class.getName(), library)
 			.redirectError(ProcessBuilder.Redirect.INHERIT)
 			.start();
 		this.replies = this.child.inputReader();
