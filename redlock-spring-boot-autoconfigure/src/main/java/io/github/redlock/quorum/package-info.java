@@ -73,7 +73,7 @@
  * counted from before the masters were asked.
  * <dt>fencing token
  * <dd>A number that grows with each lease on a key: the time in microseconds, or more if
- * a master has stored a larger one. A batch of leases reserves several numbers. The
+ * a master has stored a larger one. A batch of leases allocates several numbers. The
  * masters store the last one, and the largest of these is written back unless a majority
  * has it.
  * <dt>owner

@@ -61,6 +61,7 @@ record LockOperation<R>(String name, LockRequest request, long[] arguments, bool
 	 */
 	static LockOperation<TimedReply> acquisition(LockRequest request, long proposal, long retention) {
 		long lease = request.lease().isZero() ? 0 : millis(request.lease());
+		// a round that does not know the time proposes zero, but tokens begin at one
 		long token = Math.max(proposal, request.tokens());
 		long[] arguments = { lease, token, retention, request.ticket(), request.tokens() };
 		return new LockOperation<>("acquire", request, arguments, true,

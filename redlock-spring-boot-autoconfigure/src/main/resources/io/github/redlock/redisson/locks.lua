@@ -475,7 +475,7 @@ local function occupancy(time)
 end
 
 -- Acquires all locks or none. A lease of 0 ms only inspects them.
--- Reserves the requested number of fencing tokens, larger than all before, and stores the last one. They do not depend on the
+-- Allocates the requested number of fencing tokens, larger than all before, and stores the last one. They do not depend on the
 -- clock of this master, which may be wrong.
 -- With a ticket other than 0, the process respects the queues, and enters them if it is refused. The owner of a lock that this master has
 -- lost restores it without a ticket, and with its own token: it requests 0 tokens.

@@ -29,7 +29,7 @@ import io.github.redlock.quorum.time.Durations;
  * @param lease how long a master keeps the keys unless they are renewed
  * @param ticket the ticket of this process for the queues of the keys, or zero to neither
  * enter nor respect them
- * @param tokens how many fencing tokens a master reserves with the lock, for this lease
+ * @param tokens how many fencing tokens a master allocates with the lock, for this lease
  * and the next ones of the same owner; zero if the owner restores a lock
  * @since 0.1.0
  */

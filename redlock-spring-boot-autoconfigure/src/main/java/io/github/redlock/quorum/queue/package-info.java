@@ -41,7 +41,7 @@
  * eviction halves the next reservation.
  * <li>If callers had queued when the round began, the lock passes from one to its
  * successor, the next caller for the same keys. Their fencing tokens come from a <b>token
- * range</b> that the round has obtained. At the end of this <b>batch</b>
+ * range</b> that the round has allocated. At the end of this <b>batch</b>
  * ({@link io.github.redlock.quorum.round.Grant}), the lock is released. Along with the
  * release, the process takes a new ticket for its next caller, and rejoins the queue.
  * That caller postpones its first round until it is next, its pause ends, or a caller

@@ -39,7 +39,7 @@ public record Grant(Round round, Moment start, long token, Moment validSince, Du
 
 	/**
 	 * How many callers of one process may hold a lock in a row. Then other processes can
-	 * acquire it. A round reserves one fencing token for each of them.
+	 * acquire it. A round allocates one fencing token for each of them.
 	 */
 	public static final int MAX_BATCH_SIZE = 24;
 
@@ -63,8 +63,8 @@ public record Grant(Round round, Moment start, long token, Moment validSince, Du
 	 * stays the same; only the token changes.
 	 * @param atLeast how long the masters must keep the lock from now on
 	 * @return the grant, or {@code null} if the masters must be asked, because no token
-	 * is reserved, too little or too much time is left, the leases differ, or the batch
-	 * has ended
+	 * is left, too little or too much time remains, the leases differ, or the batch has
+	 * ended
 	 */
 	public @Nullable Grant next(Duration lease, Duration atLeast, Moment now) {
 		boolean batchEnded = this.token == this.round.lastToken()

@@ -70,7 +70,7 @@ public final class Round {
 	/** Whether further replies can change the verdict. */
 	private boolean voting = true;
 
-	/** The last fencing token that the masters have reserved, once they have granted. */
+	/** The last fencing token that the masters have allocated, once they have granted. */
 	private long lastToken;
 
 	/**

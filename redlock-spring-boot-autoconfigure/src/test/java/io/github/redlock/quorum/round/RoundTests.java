@@ -300,7 +300,7 @@ class RoundTests implements Clocks {
 	}
 
 	@Test
-	void issuesTheTokensThatTheMastersHaveReserved() {
+	void issuesTheTokensThatTheMastersHaveAllocated() {
 		List<RecordingMaster> masters = List.of(granting(4), granting(4), new RecordingMaster());
 		Round round = round(quorum(masters), REQUEST.withTokens(3));
 		assertThat(this.loop.submit(round::begin)).isCompletedWithValue(Verdict.WON);
