@@ -365,9 +365,9 @@ final class Acquisition implements CallerQueues.Caller {
 			}
 			CompletableFuture<Void> released = release.get();
 			if (next != null) {
-				// its ticket travels in the same message as the release
+				// in the same task as the release, so that both can share a message
 				next.orFail(() -> next.retries.rejoin(next.newRequest(1)));
-				// its round must not, or foreign holders would never find the lock free
+				// the next round waits, or foreign holders would never find a free lock
 				mayLeave = released;
 			}
 			return released;

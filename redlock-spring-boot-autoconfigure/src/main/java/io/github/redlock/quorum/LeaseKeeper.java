@@ -269,7 +269,8 @@ final class LeaseKeeper {
 			retainFor(minimum);
 		}
 		else if (this.lease.isLost()) {
-			stop();
+			// the thread that has noticed the loss may not have submitted this yet
+			lost();
 			this.released = CompletableFuture.allOf(this.round.release());
 		}
 		else {
