@@ -79,7 +79,7 @@ class TroubleshootingTests {
 			"^Received fatal alert: .*(certificate|unknown_ca)", "ACL failure in script",
 			"The user executing the script can't", "\\. channel: (?s:.*)",
 			"(ERR Error running script \\(call to \\w+\\): )?(@user_script: ?\\d+: )*-?",
-			"script: \\w+, on @user_script:\\d+(?s:.*)");
+			"script: (\\w+, )?on @user_script:\\d+(?s:.*)", "Unknown command called from");
 
 	@TestFactory
 	Stream<DynamicTest> coversEachMessage() throws IOException {
