@@ -96,6 +96,9 @@ class QueueTests implements InvocationHandler, Clocks {
 	private Runnable atNextReading = () -> {
 	};
 
+	private Runnable atNextCancellation = () -> {
+	};
+
 	/** Later than zero microseconds, which stand for an unknown time. */
 	private long nanos = 1_000;
 
@@ -294,6 +297,22 @@ class QueueTests implements InvocationHandler, Clocks {
 	}
 
 	@Test
+	void closedLeaseBlocksNoCallerEvenIfItsLossIsStillBeingReported() {
+		this.granting = true;
+		QuorumLocks locks = locks(Runnable::run);
+		Lease lease = acquire(locks).join();
+		List<CompletableFuture<Lease>> attempts = new ArrayList<>();
+		// the thread that notices the loss cancels a timer before it notifies the loop
+		this.atNextCancellation = () -> {
+			lease.close();
+			attempts.add(singleAttempt(locks));
+		};
+		this.nanos += LEASE.toNanos();
+		((HeldLease) lease).loseIfExpired();
+		assertThat(attempts).singleElement().satisfies((attempt) -> assertThat(attempt).isCompleted());
+	}
+
+	@Test
 	void handsTheLockOverWithoutAskingTheMasters() {
 		QuorumLocks locks = locks(Runnable::run);
 		this.holder = "b";
@@ -456,6 +475,10 @@ class QueueTests implements InvocationHandler, Clocks {
 		this.scheduled.add(task);
 		this.delays.add(delay);
 		return () -> {
+			Runnable action = this.atNextCancellation;
+			this.atNextCancellation = () -> {
+			};
+			action.run();
 		};
 	}
 
