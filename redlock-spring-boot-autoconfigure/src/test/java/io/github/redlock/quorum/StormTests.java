@@ -41,6 +41,8 @@ class StormTests {
 
 	private static final Duration TIME_PER_REQUEST = Duration.ofNanos(200_000);
 
+	private static final int HELD_KEYS = 8000;
+
 	private final PausedWorld world = new PausedWorld();
 
 	private int leases;
@@ -182,7 +184,7 @@ class StormTests {
 	}
 
 	@Test
-	void waiterClaimsExpiredLockAheadOfThousandsOfPolls() {
+	void waiterClaimsExpiredLockAfterOneCycleOfThousandsOfPolls() {
 		QuorumLocks locks = this.world.process();
 		waitForHeldKeys(locks, Duration.ofMinutes(1));
 		this.world.run(Duration.ofSeconds(5));
@@ -192,7 +194,7 @@ class StormTests {
 		assertThat(expiring).isCompleted();
 		CompletableFuture<Lease> waiter = locks.acquireAsync(List.of("wanted"),
 				ONCE.withWaitFor(Duration.ofMinutes(1)));
-		this.world.run(Duration.ofMillis(1400));
+		this.world.run(Duration.ofMillis(1400).plus(TIME_PER_REQUEST.multipliedBy(HELD_KEYS)));
 		assertThat(waiter).isCompleted();
 	}
 
@@ -270,7 +272,7 @@ class StormTests {
 
 	private List<CompletableFuture<Lease>> waitForHeldKeys(QuorumLocks locks, Duration waitFor) {
 		QuorumLocks holder = this.world.process();
-		List<List<String>> keys = IntStream.range(0, 8000).mapToObj((i) -> List.of("held:" + i)).toList();
+		List<List<String>> keys = IntStream.range(0, HELD_KEYS).mapToObj((i) -> List.of("held:" + i)).toList();
 		keys.forEach((key) -> holder.acquireAsync(key, ONCE.withAtLeast(Duration.ofMinutes(1)).withRenew(false)));
 		this.world.slowDownMaster(TIME_PER_REQUEST);
 		return keys.stream().map((key) -> locks.acquireAsync(key, ONCE.withWaitFor(waitFor))).toList();

@@ -66,9 +66,6 @@ public final class RetrySchedule {
 	 */
 	private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-	/** Stands for a lease without expiry, whose nanoseconds would overflow. */
-	private static final Duration DISTANT_FUTURE = Duration.ofDays(365);
-
 	private final Quorum quorum;
 
 	private final Announcements announcements;
@@ -102,9 +99,6 @@ public final class RetrySchedule {
 
 	/** Whether the last round suggests that the lock is free before a poll is due. */
 	private boolean freeSoon;
-
-	/** When the lease that a round last found expires, by the monotonic clock. */
-	private @Nullable Long holderExpiry;
 
 	/**
 	 * Create a schedule.
@@ -192,9 +186,7 @@ public final class RetrySchedule {
 		this.postponedRound.complete(null);
 		Duration expected = verdict.isHeldOrReserved() ? replies.majorityFreeAfter() : randomBackOff();
 		this.backOffAttempts = verdict.isHeldOrReserved() ? 0 : this.backOffAttempts + 1;
-		// a lease that is about to expire suggests a free lock, unless it is renewed
-		boolean renewed = verdict == Verdict.BUSY && detectRenewal(expected);
-		this.freeSoon = !renewed && expected.compareTo(POLL_INTERVAL) < 0;
+		this.freeSoon = verdict != Verdict.BUSY && !replies.isReservedForBlockedProcess();
 		Duration pause = Durations.min(expected, longest);
 		if (verdict.isContended()) {
 			awaitTurn(pause, replies.masters(Granted.class::isInstance), replies.hasForeignHolder());
@@ -202,12 +194,6 @@ public final class RetrySchedule {
 		else {
 			backOff(pause);
 		}
-	}
-
-	private boolean detectRenewal(Duration remainingLease) {
-		Long previous = this.holderExpiry;
-		this.holderExpiry = this.quorum.clocks().nanoTime() + Durations.min(remainingLease, DISTANT_FUTURE).toNanos();
-		return previous != null && this.holderExpiry - previous > this.quorum.nodeTimeout().toNanos();
 	}
 
 	/**
