@@ -71,6 +71,12 @@ final class Acquisition implements CallerQueues.Caller {
 
 	private final CompletableFuture<HeldLease> result = new CompletableFuture<>();
 
+	/** Completes when the first round is decided, or the caller no longer waits. */
+	private final CompletableFuture<@Nullable Void> firstVerdict = new CompletableFuture<>();
+
+	/** The release by the previous holder in this process, if this caller succeeds it. */
+	private CompletableFuture<Void> precedingRelease = Futures.done();
+
 	/** The timeout of the wait behind other callers, or the place in the limiter. */
 	private Timer.Cancellable currentWait = Timer.Cancellable.NONE;
 
@@ -161,13 +167,30 @@ final class Acquisition implements CallerQueues.Caller {
 
 	// the exception should name the holder, which the first caller may not know yet
 	private void endWaitBehindOthers() {
-		CompletableFuture<?> roundsAhead = this.context.beginRoundsAheadOf(this);
+		CompletableFuture<?> roundsAhead = this.context.requestVerdictsAheadOf(this);
 		if (roundsAhead.isDone()) {
 			giveUpBehindOthers();
 			return;
 		}
 		this.currentWait = this.quorum.loop().scheduleForCaller(this::giveUpBehindOthers, this.quorum.callTimeout());
 		roundsAhead.thenRunAsync(this::giveUpBehindOthers, this.quorum.loop()::executeForCaller);
+	}
+
+	/**
+	 * Ask the masters soon, because a caller behind this one has to report the holder.
+	 * @return a future that completes once waiting would reveal nothing more
+	 */
+	CompletableFuture<?> requestVerdict() {
+		if (this.lossToReport != null || !this.context.callers().isFirst(this)) {
+			return Futures.done();
+		}
+		// not before the release is confirmed, or foreign holders never find a free lock
+		this.precedingRelease.thenRun(() -> {
+			if (this.round == null) {
+				this.retries.askWithin(Duration.ZERO);
+			}
+		});
+		return this.firstVerdict;
 	}
 
 	private void giveUpBehindOthers() {
@@ -180,7 +203,7 @@ final class Acquisition implements CallerQueues.Caller {
 	// the limiter orders by time: a poll counts from now, or old waiters starve new ones
 	private void awaitLimiter() {
 		this.currentWait.cancel();
-		long since = this.retries.isPollDue() ? this.quorum.clocks().nanoTime() : this.start;
+		long since = this.retries.isPoll() ? this.quorum.clocks().nanoTime() : this.start;
 		this.currentWait = this.quorum.limiter()
 			.begin(since, this::beginRound, Durations.max(timeLeft(), this.quorum.callTimeout()),
 					this::limiterTimedOut);
@@ -233,6 +256,7 @@ final class Acquisition implements CallerQueues.Caller {
 			return;
 		}
 		this.lossToReport = (verdict != Verdict.WON) ? decided : null;
+		this.firstVerdict.complete(null);
 		Duration timeLeft = timeLeft();
 		if (verdict == Verdict.WON) {
 			this.quorum.acquisitionLogger().succeeded();
@@ -327,6 +351,7 @@ final class Acquisition implements CallerQueues.Caller {
 
 	private void stopWaiting() {
 		this.doneWaiting = true;
+		this.firstVerdict.complete(null);
 		this.retries.end();
 		this.currentWait.cancel();
 		if (this.round != null) {
@@ -348,33 +373,34 @@ final class Acquisition implements CallerQueues.Caller {
 
 	/**
 	 * Pass the lock on to the successor, or else release it, and leave the local queues.
-	 * @param release releases the lock on the masters
+	 * @param release releases the lock on the masters, and does not throw
 	 * @return a future that completes once the lock is passed on or released
 	 */
 	CompletableFuture<Void> handOver(Grant grant, Supplier<CompletableFuture<Void>> release) {
-		CompletableFuture<Void> mayLeave = Futures.done();
-		try {
-			Acquisition next = successor();
-			Grant passed = (next != null) ? grant.next(next.lease, next.options.atLeast(), this.quorum.clocks().now())
-					: null;
-			if (next != null && passed != null) {
-				// unlike leave(), this begins no round
-				this.context.callers().leave(this);
-				next.orFail(() -> next.succeed(passed));
-				return next.succeeded ? Futures.done() : release.get();
-			}
-			CompletableFuture<Void> released = release.get();
-			if (next != null) {
-				// in the same task as the release, so that both can share a message
-				next.orFail(() -> next.retries.rejoin(next.newRequest(1)));
-				// the next round waits, or foreign holders would never find a free lock
-				mayLeave = released;
-			}
-			return released;
+		Acquisition successor = successor();
+		if (successor != null) {
+			this.context.callers().leave(this);
+			return successor.takeOver(grant, release);
 		}
-		finally {
-			mayLeave.whenComplete((released, failure) -> leave());
+		CompletableFuture<Void> released = release.get();
+		leave();
+		return released;
+	}
+
+	// continues the batch of the previous holder, or else queues behind other processes
+	private CompletableFuture<Void> takeOver(Grant previous, Supplier<CompletableFuture<Void>> release) {
+		this.currentWait.cancel();
+		orFail(() -> previous.next(this.lease, this.options.atLeast(), this.quorum.clocks().now())
+			.ifPresent(this::succeed));
+		if (this.succeeded) {
+			return Futures.done();
 		}
+		this.precedingRelease = release.get();
+		if (!this.doneWaiting) {
+			// in the same task as the release, so that both can share a message
+			orFail(() -> this.retries.beginAfterRelease(newRequest(1), timeLeft()));
+		}
+		return this.precedingRelease;
 	}
 
 	private @Nullable Acquisition successor() {

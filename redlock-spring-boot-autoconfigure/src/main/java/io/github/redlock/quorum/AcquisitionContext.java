@@ -28,7 +28,6 @@ import java.util.stream.Stream;
 
 import io.github.redlock.quorum.queue.Announcements;
 import io.github.redlock.quorum.queue.CallerQueues;
-import io.github.redlock.quorum.queue.RetrySchedule;
 import io.github.redlock.quorum.queue.Tickets;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Round;
@@ -85,19 +84,14 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 	}
 
 	/**
-	 * Begin the postponed rounds of the callers ahead, to learn who holds the lock.
-	 * @return a future of their end; already complete if there are none, or if the caller
-	 * is the first for one of its keys, which it must not block any longer
+	 * Find out from the first callers of the keys who holds the lock.
+	 * @return a future that completes once they know; already complete if the caller is
+	 * the first for one of its keys, which it must not block any longer
 	 */
-	CompletableFuture<?> beginRoundsAheadOf(Acquisition caller) {
-		if (firstCallers(caller.keys()).anyMatch(caller::equals)) {
-			return Futures.done();
-		}
-		return CompletableFuture.allOf(caller.keys()
-			.stream()
-			.flatMap((key) -> this.announcements.recipient(key).stream())
-			.map(RetrySchedule::beginPostponedRound)
-			.toArray(CompletableFuture[]::new));
+	CompletableFuture<?> requestVerdictsAheadOf(Acquisition caller) {
+		List<Acquisition> ahead = firstCallers(caller.keys()).toList();
+		return ahead.contains(caller) ? Futures.done() : CompletableFuture
+			.allOf(ahead.stream().map(Acquisition::requestVerdict).toArray(CompletableFuture[]::new));
 	}
 
 	private Stream<Acquisition> firstCallers(List<String> keys) {

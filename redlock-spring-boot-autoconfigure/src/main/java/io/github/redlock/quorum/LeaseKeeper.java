@@ -275,9 +275,13 @@ final class LeaseKeeper {
 		}
 		else {
 			stop();
-			this.released = this.caller.handOver(this.lease.grant(), () -> this.round.release().thenAccept(this::log));
+			this.released = this.caller.handOver(this.lease.grant(), this::releaseOnMasters);
 		}
 		return this.released;
+	}
+
+	private CompletableFuture<Void> releaseOnMasters() {
+		return Futures.done().thenCompose((begun) -> this.round.release()).thenAccept(this::log);
 	}
 
 	private void retainFor(Duration minimum) {

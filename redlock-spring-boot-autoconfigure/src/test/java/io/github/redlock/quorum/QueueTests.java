@@ -368,6 +368,51 @@ class QueueTests implements InvocationHandler, Clocks {
 	}
 
 	@Test
+	void simultaneousAttemptsAllLearnWhoHoldsTheLock() {
+		this.holder = "b";
+		List<CompletableFuture<Lease>> attempts = simultaneousAttempts();
+		assertThat(attempts).map(QueueTests::holderReportedTo).containsOnly("instance b");
+		assertThat(this.calls).filteredOn("acquire"::equals).hasSizeLessThan(attempts.size() / 100);
+	}
+
+	@Test
+	void simultaneousAttemptsAllLearnThatTheQuorumIsMissing() {
+		assertThat(simultaneousAttempts()).map((attempt) -> attempt.handle((lease, failure) -> failure).join())
+			.hasOnlyElementsOfType(QuorumUnavailableException.class);
+	}
+
+	@Test
+	void simultaneousAttemptsLearnThatOneOfThemHasWon() {
+		this.granting = true;
+		List<CompletableFuture<Lease>> attempts = simultaneousAttempts();
+		assertThat(attempts.get(0)).isCompleted();
+		assertThat(attempts.subList(1, attempts.size())).map(QueueTests::holderReportedTo)
+			.containsOnly("this instance");
+	}
+
+	// all arrive before the master answers the first one
+	private List<CompletableFuture<Lease>> simultaneousAttempts() {
+		QuorumLocks locks = locks(Runnable::run);
+		this.answered = new CompletableFuture<>();
+		List<CompletableFuture<Lease>> attempts = Stream.generate(() -> singleAttempt(locks)).limit(1000).toList();
+		this.answered.complete(null);
+		assertThat(attempts).allMatch(CompletableFuture::isDone);
+		return attempts;
+	}
+
+	@Test
+	void attemptWaitsOnlyBrieflyForTheRoundOfTheFirstCaller() {
+		QuorumLocks locks = locks(Runnable::run);
+		this.answered = new CompletableFuture<>();
+		acquire(locks);
+		CompletableFuture<Lease> attempt = singleAttempt(locks);
+		assertThat(attempt).isNotDone();
+		assertThat(this.delays).last().isEqualTo(Simulation.SETTINGS.nodeTimeout().multipliedBy(2));
+		this.scheduled.get(this.scheduled.size() - 1).run();
+		assertThat(holderReportedTo(attempt)).isNull();
+	}
+
+	@Test
 	void callerIsNotShownTheHolderOfAnotherKey() {
 		QuorumLocks locks = locks(Runnable::run);
 		this.holder = "b";

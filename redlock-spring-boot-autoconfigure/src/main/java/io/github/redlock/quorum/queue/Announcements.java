@@ -64,7 +64,7 @@ public final class Announcements {
 		keys.forEach((key) -> this.recipients.remove(key, recipient));
 	}
 
-	public Optional<RetrySchedule> recipient(String key) {
+	Optional<RetrySchedule> recipient(String key) {
 		return Optional.ofNullable(this.recipients.get(key));
 	}
 

@@ -19,7 +19,6 @@ package io.github.redlock.quorum.queue;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 import io.github.redlock.quorum.master.AcquireReply.Granted;
@@ -29,7 +28,6 @@ import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Replies;
 import io.github.redlock.quorum.round.Verdict;
 import io.github.redlock.quorum.time.Durations;
-import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,27 +36,11 @@ import org.jspecify.annotations.Nullable;
  * pause. If others have the lock, it begins earlier once a majority of the masters is
  * ready: each has announced that this process is next, or has granted the last round.
  * <p>
- * A round is a <i>poll</i> if nothing suggests that the lock has become free. In the
- * {@code RoundLimiter}, polls wait behind other rounds, so an announcement can still
- * replace one that is due.
+ * A round is a <i>poll</i> if the last one found a holder or a blocked process, and
+ * nothing was announced since. In the {@code RoundLimiter}, polls wait behind other
+ * rounds, so an announcement can still replace one that is due.
  */
 public final class RetrySchedule {
-
-	private enum State {
-
-		/** Queued along with a release; {@code begin} has not been called yet. */
-		REJOINING,
-
-		/** In a pause that announcements can shorten. */
-		AWAITING_TURN,
-
-		/** A poll is due, but has not begun. */
-		POLL_DUE,
-
-		/** In a back-off or a round. Announcements only affect the next pause. */
-		NOT_WAKEABLE
-
-	}
 
 	/**
 	 * The longest pause, since announcements can be lost. The masters rely on it: they
@@ -79,15 +61,14 @@ public final class RetrySchedule {
 	/** The masters on which this process may be next, since the last round began. */
 	private final BitSet ready = new BitSet();
 
-	/** Limits the pause after an announcement or a rejoin. If set, no poll follows. */
-	private @Nullable Duration announcedLimit;
+	/** Limits the next pause. Announcements lower it, even during a round. */
+	private Duration longestPause = POLL_INTERVAL;
 
-	private State state = State.NOT_WAKEABLE;
+	/** Whether the next round is a poll, as far as is known so far. */
+	private boolean poll;
 
-	/** Incomplete from a {@link #rejoin} until the first round has ended. */
-	private CompletableFuture<@Nullable Void> postponedRound = Futures.done();
-
-	private Timer.Cancellable foreignReleases = Timer.Cancellable.NONE;
+	/** Whether an announcement advances the next round; not in a back-off or a round. */
+	private boolean wakeable;
 
 	private Timer.Cancellable pauseTimer = Timer.Cancellable.NONE;
 
@@ -97,8 +78,7 @@ public final class RetrySchedule {
 	/** How many rounds in a row were lost without a holder or a reservation. */
 	private int backOffAttempts;
 
-	/** Whether the last round suggests that the lock is free before a poll is due. */
-	private boolean freeSoon;
+	private Timer.Cancellable foreignReleases = Timer.Cancellable.NONE;
 
 	/**
 	 * Create a schedule.
@@ -123,27 +103,25 @@ public final class RetrySchedule {
 		if (this.announcements.hadForeignHolder(this.keys)) {
 			backOff(Durations.min(this.quorum.nodeTimeout(), longest));
 		}
-		else if (this.state == State.REJOINING) {
-			pauseUntilReady(longest);
-		}
 		else {
 			roundIsDue();
 		}
 	}
 
 	/**
-	 * Enter the queues of the masters along with a release, before {@link #begin}. Their
-	 * replies count as announcements. The first round is postponed until this process is
-	 * next, since it would only delay the others.
+	 * Schedule the first round after this process has released the lock. It would only
+	 * delay the waiting processes, so this one joins their queue, and waits until it is
+	 * next. The replies of the masters count as announcements.
+	 * @param longest the maximum pause before the round
 	 */
-	public void rejoin(LockRequest request) {
-		if (!this.announcements.hadForeignHolder(this.keys)) {
-			this.announcements.register(this.keys, this);
-			this.state = State.REJOINING;
-			this.announcedLimit = POLL_INTERVAL;
-			this.postponedRound = new CompletableFuture<>();
-			this.quorum.masters().forEach((master) -> master.rejoinQueues(request, (ahead) -> rejoined(master, ahead)));
+	public void beginAfterRelease(LockRequest request, Duration longest) {
+		if (this.announcements.hadForeignHolder(this.keys)) {
+			begin(longest);
+			return;
 		}
+		this.announcements.register(this.keys, this);
+		this.quorum.masters().forEach((master) -> master.rejoinQueues(request, (ahead) -> rejoined(master, ahead)));
+		pauseUntilReady(longest);
 	}
 
 	private void rejoined(Master master, @Nullable Integer ahead) {
@@ -158,24 +136,14 @@ public final class RetrySchedule {
 	}
 
 	/**
-	 * Begin the round that a {@link #rejoin} has postponed, unless it has begun.
-	 * @return a future of its end, which is already complete if there is no such round
-	 */
-	public CompletableFuture<?> beginPostponedRound() {
-		if (!this.postponedRound.isDone() && this.state != State.NOT_WAKEABLE) {
-			askWithin(Duration.ZERO);
-		}
-		return this.postponedRound;
-	}
-
-	/**
 	 * End the pause, and forget its announcements: the masters are about to be asked.
 	 */
 	public void roundBegins() {
 		this.pauseTimer.cancel();
-		this.state = State.NOT_WAKEABLE;
+		this.wakeable = false;
 		this.ready.clear();
-		this.announcedLimit = null;
+		this.longestPause = POLL_INTERVAL;
+		this.poll = true;
 	}
 
 	/**
@@ -183,10 +151,9 @@ public final class RetrySchedule {
 	 * @param longest the maximum pause before it
 	 */
 	public void retry(Verdict verdict, Replies replies, Duration longest) {
-		this.postponedRound.complete(null);
 		Duration expected = verdict.isHeldOrReserved() ? replies.majorityFreeAfter() : randomBackOff();
 		this.backOffAttempts = verdict.isHeldOrReserved() ? 0 : this.backOffAttempts + 1;
-		this.freeSoon = verdict != Verdict.BUSY && !replies.isReservedForBlockedProcess();
+		this.poll &= verdict == Verdict.BUSY || replies.isReservedForBlockedProcess();
 		Duration pause = Durations.min(expected, longest);
 		if (verdict.isContended()) {
 			awaitTurn(pause, replies.masters(Granted.class::isInstance), replies.hasForeignHolder());
@@ -209,7 +176,7 @@ public final class RetrySchedule {
 
 	// ignores announcements, which the release of the lost round itself can cause
 	void backOff(Duration pause) {
-		this.state = State.NOT_WAKEABLE;
+		this.wakeable = false;
 		pauseFor(Durations.min(pause, POLL_INTERVAL));
 	}
 
@@ -242,42 +209,43 @@ public final class RetrySchedule {
 		}
 	}
 
-	private void askWithin(Duration limit) {
-		this.announcedLimit = Durations.min(longestPause(), limit);
-		// the timer of a pause that has elapsed may still wait behind other callers
-		boolean sooner = limit.isZero() || limit.toNanos() < this.pauseEnd - this.quorum.clocks().nanoTime();
-		if (this.state == State.POLL_DUE || (this.state == State.AWAITING_TURN && sooner)) {
-			pauseUntilReady(limit);
+	/**
+	 * Shorten the current pause, or else the next one.
+	 */
+	public void askWithin(Duration limit) {
+		this.poll = false;
+		this.longestPause = Durations.min(this.longestPause, limit);
+		if (this.wakeable) {
+			pauseUntilReady(Durations.min(limit, Duration.ofNanos(this.pauseEnd - this.quorum.clocks().nanoTime())));
 		}
 	}
 
 	private void pauseUntilReady(Duration longest) {
-		this.state = State.AWAITING_TURN;
-		pauseFor(Durations.min(longest, longestPause()));
-	}
-
-	private Duration longestPause() {
-		return (this.announcedLimit != null) ? this.announcedLimit : POLL_INTERVAL;
+		this.wakeable = true;
+		pauseFor(Durations.min(longest, this.longestPause));
 	}
 
 	private void pauseFor(Duration pause) {
 		this.pauseTimer.cancel();
+		this.pauseEnd = this.quorum.clocks().nanoTime() + pause.toNanos();
 		if (pause.isNegative() || pause.isZero()) {
 			roundIsDue();
-			return;
 		}
-		this.pauseTimer = this.quorum.loop().scheduleForCaller(this::roundIsDue, pause);
-		this.pauseEnd = this.quorum.clocks().nanoTime() + pause.toNanos();
+		else {
+			this.pauseTimer = this.quorum.loop().scheduleForCaller(this::roundIsDue, pause);
+		}
 	}
 
 	private void roundIsDue() {
-		boolean poll = this.state == State.AWAITING_TURN && this.announcedLimit == null && !this.freeSoon;
-		this.state = poll ? State.POLL_DUE : State.NOT_WAKEABLE;
+		this.wakeable &= this.poll;
 		this.onRoundDue.run();
 	}
 
-	public boolean isPollDue() {
-		return this.state == State.POLL_DUE;
+	/**
+	 * Return whether the round that is due is a poll.
+	 */
+	public boolean isPoll() {
+		return this.poll;
 	}
 
 	/**
@@ -285,8 +253,7 @@ public final class RetrySchedule {
 	 */
 	public void end() {
 		this.announcements.unregister(this.keys, this);
-		this.postponedRound.complete(null);
-		this.state = State.NOT_WAKEABLE;
+		this.wakeable = false;
 		this.pauseTimer.cancel();
 		if (this.foreignReleases != Timer.Cancellable.NONE) {
 			this.foreignReleases.cancel();

@@ -17,10 +17,10 @@
 package io.github.redlock.quorum.round;
 
 import java.time.Duration;
+import java.util.Optional;
 
 import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.Moment;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The right to hold a lease, won by a {@link Round}.
@@ -62,11 +62,10 @@ public record Grant(Round round, Moment start, long token, Moment validSince, Du
 	 * Create the grant for the next caller in this process. For the masters the lock
 	 * stays the same; only the token changes.
 	 * @param atLeast how long the masters must keep the lock from now on
-	 * @return the grant, or {@code null} if the masters must be asked, because no token
-	 * is left, too little or too much time remains, the leases differ, or the batch has
-	 * ended
+	 * @return the grant, or none if the masters must be asked, because no token is left,
+	 * too little or too much time remains, the leases differ, or the batch has ended
 	 */
-	public @Nullable Grant next(Duration lease, Duration atLeast, Moment now) {
+	public Optional<Grant> next(Duration lease, Duration atLeast, Moment now) {
 		boolean batchEnded = this.token == this.round.lastToken()
 				|| this.round.start().until(now).compareTo(MAX_BATCH_DURATION) >= 0;
 		Duration consumed = this.round.validity().minus(remainingAt(now));
@@ -75,7 +74,8 @@ public record Grant(Round round, Moment start, long token, Moment validSince, Du
 				&& consumed.compareTo(Durations.divide(lease, CONSUMED_DIVISOR)) <= 0
 				&& lease.minus(consumed).compareTo(atLeast) >= 0;
 		return (!batchEnded && sameLease && remainingFits)
-				? new Grant(this.round, now, this.token + 1, this.validSince, this.validity) : null;
+				? Optional.of(new Grant(this.round, now, this.token + 1, this.validSince, this.validity))
+				: Optional.empty();
 	}
 
 }

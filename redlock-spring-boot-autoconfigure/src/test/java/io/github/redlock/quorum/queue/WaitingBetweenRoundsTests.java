@@ -140,12 +140,12 @@ class WaitingBetweenRoundsTests implements Clocks {
 
 	@Test
 	void pollIsDueOnceMoreIfOnlyAMinorityAnnouncesTheRelease() {
-		refused();
+		RetrySchedule waiting = refused();
 		this.nanos += LONG.toNanos();
 		this.timeouts.remove(0).run();
+		assertThat(waiting.isPoll()).isTrue();
 		announce(1, 0);
-		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT);
-		this.timeouts.remove(0).run();
+		assertThat(waiting.isPoll()).isFalse();
 		assertThat(this.asked).isEqualTo(2);
 	}
 
@@ -180,9 +180,9 @@ class WaitingBetweenRoundsTests implements Clocks {
 		RetrySchedule waiting = refused();
 		beginRound(waiting);
 		waiting.awaitTurn(NODE_TIMEOUT, List.of(), false);
-		int pauses = this.pauses.size();
+		this.nanos += Duration.ofMillis(20).toNanos();
 		announceAll(1);
-		assertThat(this.pauses).hasSize(pauses);
+		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT.minusMillis(20));
 	}
 
 	@Test
@@ -319,9 +319,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	private void rejoin() {
-		RetrySchedule schedule = schedule();
-		schedule.rejoin(new LockRequest(KEYS, "this", LONG).withTicket(1));
-		schedule.begin(LONG);
+		schedule().beginAfterRelease(new LockRequest(KEYS, "this", LONG).withTicket(1), LONG);
 	}
 
 	@Test
