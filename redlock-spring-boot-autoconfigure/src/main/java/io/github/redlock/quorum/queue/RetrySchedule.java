@@ -214,9 +214,11 @@ public final class RetrySchedule {
 	 */
 	public void askWithin(Duration limit) {
 		this.poll = false;
-		this.longestPause = Durations.min(this.longestPause, limit);
-		if (this.wakeable) {
-			pauseUntilReady(Durations.min(limit, Duration.ofNanos(this.pauseEnd - this.quorum.clocks().nanoTime())));
+		if (limit.compareTo(this.longestPause) < 0) {
+			this.longestPause = limit;
+			if (this.wakeable) {
+				pauseUntilReady(Duration.ofNanos(this.pauseEnd - this.quorum.clocks().nanoTime()));
+			}
 		}
 	}
 
