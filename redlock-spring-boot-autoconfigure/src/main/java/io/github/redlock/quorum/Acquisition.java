@@ -267,9 +267,8 @@ final class Acquisition implements CallerQueues.Caller {
 			this.retries.retry(verdict, decided.replies(), timeLeft);
 		}
 		else {
-			// the verdict stays, but a late grant would be worth an extra round
-			boolean awaitLateGrant = verdict.isContended() && decided.replies().mayBePartlyGranted();
-			(awaitLateGrant ? decided.allReplies() : Futures.done())
+			// the missing replies may name a holder, which saves an extra round
+			(mayWinSoon(decided) ? decided.allReplies() : Futures.done())
 				.thenRun(() -> orFail(() -> extraRoundOrGiveUp(decided, verdict)));
 		}
 	}

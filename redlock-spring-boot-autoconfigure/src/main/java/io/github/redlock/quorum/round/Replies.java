@@ -147,21 +147,6 @@ public final class Replies {
 	}
 
 	/**
-	 * Return whether some masters have granted the lock, and no other owner is known to
-	 * hold it on a majority. The next round may then win.
-	 */
-	boolean isPartlyGranted() {
-		return granted() > 0 && !isMajority(heldByOneOwner());
-	}
-
-	/**
-	 * Return whether a missing reply can still make {@link #isPartlyGranted()} true.
-	 */
-	public boolean mayBePartlyGranted() {
-		return granted() == 0 && missing() > 0 && !isMajority(heldByOneOwner());
-	}
-
-	/**
 	 * Return whether a majority reserves the lock for a process that needs further keys.
 	 */
 	public boolean isReservedForBlockedProcess() {

@@ -243,8 +243,8 @@ public final class Round {
 	 */
 	public boolean isLossTransient() {
 		return switch (this.verdict.join()) {
-			case RESERVED, MASTERS_UNSETTLED, CLOCKS_DIFFER -> true;
-			case BUSY, SPLIT -> this.replies.isPartlyGranted();
+			case MASTERS_UNSETTLED, CLOCKS_DIFFER -> true;
+			case BUSY, RESERVED, SPLIT -> holder() == null;
 			default -> false;
 		};
 	}

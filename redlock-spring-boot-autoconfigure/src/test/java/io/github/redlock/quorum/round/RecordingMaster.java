@@ -111,6 +111,7 @@ final class RecordingMaster implements InvocationHandler {
 			case "name" -> "master";
 			case "logsOutage" -> false;
 			case "rehearse" -> CompletableFuture.completedStage(timed(new Granted(0)));
+			case "subscribe" -> this;
 			case "ping" -> record("ping", this.pinged);
 			case "acquire" ->
 				(((LockRequest) arguments[0]).tokens() > 0) ? record("acquire", this.acquired.thenApply(this::timed))

@@ -337,10 +337,7 @@ class RoundTests implements Clocks {
 		List<RecordingMaster> masters = List.of(granting(), granting(), granting());
 		masters.get(0).millisAhead = 31_000;
 		masters.get(1).millisAhead = -31_000;
-		QuorumLocks locks = new QuorumLocks(masters.stream().map(RecordingMaster::node).toList(), SETTINGS,
-				Clocks.system(), this.loop, new Random(1), Runnable::run, List.of(), QuorumObserver.NONE);
-		CompletableFuture<Lease> lease = locks.acquireAsync(REQUEST.keys(),
-				new LockOptions(REQUEST.lease(), Duration.ZERO));
+		CompletableFuture<Lease> lease = singleAttempt(masters);
 		IntStream.range(0, 5).forEach((round) -> runScheduled());
 		assertThat(lease).failsWithin(Duration.ZERO)
 			.withThrowableThat()
@@ -378,6 +375,27 @@ class RoundTests implements Clocks {
 	}
 
 	@Test
+	void singleAttemptAsksAgainUntilAMajorityNamesTheSameHolder() {
+		List<RecordingMaster> masters = Stream.of("one", "two", "three").map(RoundTests::heldBy).toList();
+		CompletableFuture<Lease> attempt = singleAttempt(masters);
+		assertThat(attempt).isNotDone();
+		masters.forEach((master) -> master.acquired = heldBy("one").acquired);
+		runScheduled();
+		assertThat(attempt).failsWithin(Duration.ZERO)
+			.withThrowableThat()
+			.withMessageContainingAll("is held by one", "2 rounds");
+	}
+
+	@Test
+	void lockThatWasLeftOnOneMasterCostsASingleAttemptNoFurtherRound() {
+		CompletableFuture<Lease> attempt = singleAttempt(List.of(heldBy("crashed"), heldBy("one"), this.master));
+		this.master.acquired.complete(heldBy("one").acquired.join());
+		assertThat(attempt).failsWithin(Duration.ZERO)
+			.withThrowableThat()
+			.withMessageContainingAll("is held by one", "1 round");
+	}
+
+	@Test
 	void waitsForASlowMasterIfItsVoteIsNeeded() {
 		RecordingMaster failing = new RecordingMaster();
 		failing.acquired.completeExceptionally(new IllegalStateException("away"));
@@ -387,6 +405,16 @@ class RoundTests implements Clocks {
 		assertThat(verdict).isNotDone();
 		this.master.acquired.complete(new Granted(1));
 		assertThat(verdict).isCompletedWithValue(Verdict.WON);
+	}
+
+	private CompletableFuture<Lease> singleAttempt(List<RecordingMaster> masters) {
+		QuorumLocks locks = new QuorumLocks(masters.stream().map(RecordingMaster::node).toList(), SETTINGS,
+				Clocks.system(), this.loop, new Random(1), Runnable::run, List.of(), QuorumObserver.NONE);
+		return locks.acquireAsync(REQUEST.keys(), new LockOptions(REQUEST.lease(), Duration.ZERO));
+	}
+
+	private static RecordingMaster heldBy(String owner) {
+		return RecordingMaster.answering(new Busy(Duration.ofSeconds(1), 1, owner, QueueState.NONE, owner, false));
 	}
 
 	private CompletableFuture<AcquireReply> repair(Round round, int index) {
