@@ -33,7 +33,6 @@ import io.github.redlock.quorum.round.Round;
 import io.github.redlock.quorum.round.Verdict;
 import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.Futures;
-import io.github.redlock.quorum.time.Moment;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,8 +47,8 @@ import org.jspecify.annotations.Nullable;
 final class Acquisition implements CallerQueues.Caller {
 
 	/**
-	 * After its wait time, a caller that may win soon continues until it has had this
-	 * many rounds in total. Otherwise, all contenders could fail.
+	 * After its wait time, a caller that has lost for a transient reason continues until
+	 * it has had this many rounds in total. Otherwise, all contenders could fail.
 	 */
 	private static final int MAX_ROUNDS_IF_OVERDUE = 5;
 
@@ -71,17 +70,14 @@ final class Acquisition implements CallerQueues.Caller {
 
 	private final CompletableFuture<HeldLease> result = new CompletableFuture<>();
 
-	/** Completes when the first round is decided, or the caller no longer waits. */
+	/** Completes with the first verdict, or when the caller stops waiting. */
 	private final CompletableFuture<@Nullable Void> firstVerdict = new CompletableFuture<>();
-
-	/** The release by the previous holder in this process, if this caller succeeds it. */
-	private CompletableFuture<Void> precedingRelease = Futures.done();
 
 	/** The timeout of the wait behind other callers, or the place in the limiter. */
 	private Timer.Cancellable currentWait = Timer.Cancellable.NONE;
 
 	/** Whether other callers of this process were ahead, so that a batch is likely. */
-	private boolean hasQueued;
+	private boolean queuedLocally;
 
 	private @Nullable Round round;
 
@@ -157,40 +153,17 @@ final class Acquisition implements CallerQueues.Caller {
 			this.retries.begin(timeLeft());
 		}
 		else if (this.options.waitFor().isZero()) {
-			endWaitBehindOthers();
+			prepareToGiveUp();
 		}
 		else {
-			this.hasQueued = true;
-			this.currentWait = this.quorum.loop().scheduleForCaller(this::endWaitBehindOthers, timeLeft());
+			this.queuedLocally = true;
+			this.currentWait = this.quorum.loop().scheduleForCaller(this::prepareToGiveUp, timeLeft());
 		}
 	}
 
 	// the exception should name the holder, which the first caller may not know yet
-	private void endWaitBehindOthers() {
-		CompletableFuture<?> roundsAhead = this.context.requestVerdictsAheadOf(this);
-		if (roundsAhead.isDone()) {
-			giveUpBehindOthers();
-			return;
-		}
-		this.currentWait = this.quorum.loop().scheduleForCaller(this::giveUpBehindOthers, this.quorum.callTimeout());
-		roundsAhead.thenRunAsync(this::giveUpBehindOthers, this.quorum.loop()::executeForCaller);
-	}
-
-	/**
-	 * Ask the masters soon, because a caller behind this one has to report the holder.
-	 * @return a future that completes once waiting would reveal nothing more
-	 */
-	CompletableFuture<?> requestVerdict() {
-		if (this.lossToReport != null || !this.context.callers().isFirst(this)) {
-			return Futures.done();
-		}
-		// not before the release is confirmed, or foreign holders never find a free lock
-		this.precedingRelease.thenRun(() -> {
-			if (this.round == null) {
-				this.retries.askWithin(Duration.ZERO);
-			}
-		});
-		return this.firstVerdict;
+	private void prepareToGiveUp() {
+		this.currentWait = this.context.afterFirstVerdictOn(this.keys, this::giveUpBehindOthers);
 	}
 
 	private void giveUpBehindOthers() {
@@ -198,6 +171,18 @@ final class Acquisition implements CallerQueues.Caller {
 			this.context.lostRoundOn(this.keys)
 				.ifPresentOrElse(this::giveUp, () -> fail(LockFailures.busyHere(this.keys, elapsed(), this.context)));
 		}
+	}
+
+	/**
+	 * Ask the masters soon, because a caller behind this one is about to give up.
+	 * @return a future that completes once waiting would reveal nothing more
+	 */
+	CompletableFuture<?> requestFirstVerdict() {
+		if (!this.context.callers().isFirst(this) || this.lossToReport != null) {
+			return Futures.done();
+		}
+		this.retries.hurryFirstRound();
+		return this.firstVerdict;
 	}
 
 	// the limiter orders by time: a poll counts from now, or old waiters starve new ones
@@ -210,9 +195,10 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	private void limiterTimedOut() {
-		// a lock that may be free must not look busy
-		if (this.round != null && !mayWinSoon(this.round)) {
-			giveUp(this.round);
+		Round last = this.round;
+		// a reservation or a split vote must not make a free lock look busy
+		if (last != null && (last.verdict().join() == Verdict.BUSY || !deservesExtraRound(last))) {
+			giveUp(last);
 		}
 		else {
 			fail(LockFailures.notAsked(this.keys, elapsed(), this.quorum.limiter().waiting()));
@@ -234,14 +220,9 @@ final class Acquisition implements CallerQueues.Caller {
 		if (this.round != null) {
 			this.largestToken = Math.max(this.largestToken, this.round.replies().max(AcquireReply::token));
 		}
-		int tokens = (this.hasQueued || successor() != null) ? Grant.MAX_BATCH_SIZE : 1;
-		LockRequest request = newRequest(tokens);
-		Moment now = this.quorum.clocks().now();
-		long time = this.quorum.agreedTime();
-		// if the time is unknown, the round chooses its token after the replies
-		long proposal = (time != 0) ? Math.max(time, this.largestToken + tokens) : 0;
+		int tokens = (this.queuedLocally || successor() != null) ? Grant.MAX_BATCH_SIZE : 1;
 		this.rounds++;
-		this.round = new Round(this.quorum, request, now, proposal, this.retries.maxBackOff());
+		this.round = Round.above(this.largestToken, this.quorum, newRequest(tokens), this.retries.maxBackOff());
 		return this.round;
 	}
 
@@ -267,9 +248,7 @@ final class Acquisition implements CallerQueues.Caller {
 			this.retries.retry(verdict, decided.replies(), timeLeft);
 		}
 		else {
-			// the missing replies may name a holder, which saves an extra round
-			(mayWinSoon(decided) ? decided.allReplies() : Futures.done())
-				.thenRun(() -> orFail(() -> extraRoundOrGiveUp(decided, verdict)));
+			decided.holderKnown().thenRun(() -> orFail(() -> extraRoundOrGiveUp(decided, verdict)));
 		}
 	}
 
@@ -277,7 +256,7 @@ final class Acquisition implements CallerQueues.Caller {
 		if (this.doneWaiting) {
 			return;
 		}
-		if (this.rounds < MAX_ROUNDS_IF_OVERDUE && mayWinSoon(lost)) {
+		if (deservesExtraRound(lost)) {
 			this.retries.retry(verdict, lost.replies(), this.quorum.callTimeout());
 		}
 		else {
@@ -285,12 +264,11 @@ final class Acquisition implements CallerQueues.Caller {
 		}
 	}
 
-	private boolean mayWinSoon(Round lost) {
-		if (lost.replies().isReservedForBlockedProcess()) {
-			// if that process does not wait either, it leaves within one call
-			return this.rounds == 1 || elapsed().compareTo(this.quorum.callTimeout()) < 0;
-		}
-		return lost.isLossTransient();
+	private boolean deservesExtraRound(Round lost) {
+		// if a blocked process does not wait either, it leaves within one call
+		boolean staysBlocked = lost.replies().isReservedForBlockedProcess() && this.rounds > 1
+				&& elapsed().compareTo(this.quorum.callTimeout()) >= 0;
+		return lost.isLossTransient() && !staysBlocked && this.rounds < MAX_ROUNDS_IF_OVERDUE;
 	}
 
 	private void giveUp(Round lost) {
@@ -379,27 +357,26 @@ final class Acquisition implements CallerQueues.Caller {
 		Acquisition successor = successor();
 		if (successor != null) {
 			this.context.callers().leave(this);
-			return successor.takeOver(grant, release);
+			return successor.continueBatchOrRejoin(grant, release);
 		}
 		CompletableFuture<Void> released = release.get();
 		leave();
 		return released;
 	}
 
-	// continues the batch of the previous holder, or else queues behind other processes
-	private CompletableFuture<Void> takeOver(Grant previous, Supplier<CompletableFuture<Void>> release) {
+	private CompletableFuture<Void> continueBatchOrRejoin(Grant previous, Supplier<CompletableFuture<Void>> release) {
 		this.currentWait.cancel();
 		orFail(() -> previous.next(this.lease, this.options.atLeast(), this.quorum.clocks().now())
 			.ifPresent(this::succeed));
 		if (this.succeeded) {
 			return Futures.done();
 		}
-		this.precedingRelease = release.get();
+		CompletableFuture<Void> released = release.get();
 		if (!this.doneWaiting) {
 			// in the same task as the release, so that both can share a message
-			orFail(() -> this.retries.beginAfterRelease(newRequest(1), timeLeft()));
+			orFail(() -> this.retries.beginAfter(released, newRequest(1), timeLeft()));
 		}
-		return this.precedingRelease;
+		return released;
 	}
 
 	private @Nullable Acquisition successor() {

@@ -31,7 +31,7 @@ import io.github.redlock.quorum.queue.CallerQueues;
 import io.github.redlock.quorum.queue.Tickets;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Round;
-import io.github.redlock.quorum.time.Futures;
+import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,14 +84,19 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 	}
 
 	/**
-	 * Find out from the first callers of the keys who holds the lock.
-	 * @return a future that completes once they know; already complete if the caller is
-	 * the first for one of its keys, which it must not block any longer
+	 * Run an action once the first caller of any of the keys has a verdict to report, and
+	 * after the call timeout at the latest. It may run twice.
+	 * @return a handle to cancel the timeout
 	 */
-	CompletableFuture<?> requestVerdictsAheadOf(Acquisition caller) {
-		List<Acquisition> ahead = firstCallers(caller.keys()).toList();
-		return ahead.contains(caller) ? Futures.done() : CompletableFuture
-			.allOf(ahead.stream().map(Acquisition::requestVerdict).toArray(CompletableFuture[]::new));
+	Timer.Cancellable afterFirstVerdictOn(List<String> keys, Runnable action) {
+		CompletableFuture<?> verdict = CompletableFuture
+			.anyOf(firstCallers(keys).map(Acquisition::requestFirstVerdict).toArray(CompletableFuture[]::new));
+		if (verdict.isDone()) {
+			action.run();
+			return Timer.Cancellable.NONE;
+		}
+		verdict.thenRunAsync(action, this.quorum.loop()::executeForCaller);
+		return this.quorum.loop().scheduleForCaller(action, this.quorum.callTimeout());
 	}
 
 	private Stream<Acquisition> firstCallers(List<String> keys) {

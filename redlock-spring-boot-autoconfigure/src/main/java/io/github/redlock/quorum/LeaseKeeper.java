@@ -280,6 +280,7 @@ final class LeaseKeeper {
 		return this.released;
 	}
 
+	// a failure is returned rather than thrown, so that the next caller still proceeds
 	private CompletableFuture<Void> releaseOnMasters() {
 		return Futures.done().thenCompose((begun) -> this.round.release()).thenAccept(this::log);
 	}

@@ -20,10 +20,12 @@ import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 
 import io.github.redlock.Lease;
 import io.github.redlock.LockBusyException;
 import io.github.redlock.RedLockClient;
+import io.github.redlock.RedLockClient.LockSpec;
 import io.github.redlock.RedLockEvent;
 import io.github.redlock.quorum.QuorumLocks;
 import io.github.redlock.test.EmbeddedRedLock;
@@ -91,6 +93,21 @@ class HolderNameTests {
 							assertThat(event.remaining()).isBetween(Duration.ofSeconds(15), Duration.ofSeconds(31));
 							assertThat(event.othersWaiting()).isZero();
 						});
+				});
+			}
+		});
+	}
+
+	@Test
+	void namesTheHolderToEachOfManySimultaneousAttempts() {
+		this.runner.withPropertyValues("redlock.instance-name=billing@node-7").run((holder) -> {
+			try (Lease lease = holder.getBean(RedLockClient.class).lock("orders:many").acquire()) {
+				this.runner.run((context) -> {
+					LockSpec once = context.getBean(RedLockClient.class).lock(lease.keys()).waitFor(Duration.ZERO);
+					assertThat(Stream.generate(once::acquireAsync).limit(200).toList())
+						.map((attempt) -> (LockBusyException) attempt.handle((won, failure) -> failure).join())
+						.map(LockBusyException::getHolder)
+						.containsOnly("billing@node-7");
 				});
 			}
 		});

@@ -390,6 +390,29 @@ class QueueTests implements InvocationHandler, Clocks {
 			.containsOnly("this instance");
 	}
 
+	@Test
+	void attemptDoesNotWaitForAReservationToEnd() {
+		QuorumLocks locks = locks(Runnable::run);
+		this.reserved = true;
+		this.answered = new CompletableFuture<>();
+		acquire(locks);
+		CompletableFuture<Lease> attempt = singleAttempt(locks);
+		this.answered.complete(null);
+		assertThat(attempt).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("reserved");
+	}
+
+	@Test
+	void attemptForSeveralKeysDoesNotWaitIfOneOfThemIsKnownToBeHeld() {
+		QuorumLocks locks = locks(Runnable::run);
+		this.granting = true;
+		acquire(locks);
+		this.answered = new CompletableFuture<>();
+		locks.acquireAsync(List.of("b"), new LockOptions(LEASE, WAIT));
+		CompletableFuture<Lease> both = locks.acquireAsync(List.of("a", "b"), new LockOptions(LEASE, Duration.ZERO));
+		assertThat(both).as("it would block the first key after its release").isDone();
+		assertThat(holderReportedTo(both)).isEqualTo("this instance");
+	}
+
 	// all arrive before the master answers the first one
 	private List<CompletableFuture<Lease>> simultaneousAttempts() {
 		QuorumLocks locks = locks(Runnable::run);

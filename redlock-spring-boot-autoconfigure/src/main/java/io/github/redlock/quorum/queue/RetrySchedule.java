@@ -19,6 +19,7 @@ package io.github.redlock.quorum.queue;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 import io.github.redlock.quorum.master.AcquireReply.Granted;
@@ -61,10 +62,13 @@ public final class RetrySchedule {
 	/** The masters on which this process may be next, since the last round began. */
 	private final BitSet ready = new BitSet();
 
+	/** The release by the previous caller in this process, until the first round. */
+	private @Nullable CompletableFuture<?> precedingRelease;
+
 	/** Limits the next pause. Announcements lower it, even during a round. */
 	private Duration longestPause = POLL_INTERVAL;
 
-	/** Whether the next round is a poll, as far as is known so far. */
+	/** Whether the next round is a poll: assumed until the masters say otherwise. */
 	private boolean poll;
 
 	/** Whether an announcement advances the next round; not in a back-off or a round. */
@@ -112,14 +116,16 @@ public final class RetrySchedule {
 	 * Schedule the first round after this process has released the lock. It would only
 	 * delay the waiting processes, so this one joins their queue, and waits until it is
 	 * next. The replies of the masters count as announcements.
+	 * @param release completes when the masters have confirmed the release
 	 * @param longest the maximum pause before the round
 	 */
-	public void beginAfterRelease(LockRequest request, Duration longest) {
+	public void beginAfter(CompletableFuture<?> release, LockRequest request, Duration longest) {
 		if (this.announcements.hadForeignHolder(this.keys)) {
 			begin(longest);
 			return;
 		}
 		this.announcements.register(this.keys, this);
+		this.precedingRelease = release;
 		this.quorum.masters().forEach((master) -> master.rejoinQueues(request, (ahead) -> rejoined(master, ahead)));
 		pauseUntilReady(longest);
 	}
@@ -136,11 +142,27 @@ public final class RetrySchedule {
 	}
 
 	/**
+	 * Begin the first round after a release, even if other processes are ahead. It still
+	 * awaits the confirmation, or foreign holders would never find a free lock.
+	 */
+	public void hurryFirstRound() {
+		if (this.precedingRelease != null) {
+			this.precedingRelease.thenRun(() -> {
+				// a round that has begun meanwhile must not be repeated at once
+				if (this.precedingRelease != null) {
+					askWithin(Duration.ZERO);
+				}
+			});
+		}
+	}
+
+	/**
 	 * End the pause, and forget its announcements: the masters are about to be asked.
 	 */
 	public void roundBegins() {
 		this.pauseTimer.cancel();
 		this.wakeable = false;
+		this.precedingRelease = null;
 		this.ready.clear();
 		this.longestPause = POLL_INTERVAL;
 		this.poll = true;
@@ -209,10 +231,8 @@ public final class RetrySchedule {
 		}
 	}
 
-	/**
-	 * Shorten the current pause, or else the next one.
-	 */
-	public void askWithin(Duration limit) {
+	// shortens the current pause, or else the next one
+	private void askWithin(Duration limit) {
 		this.poll = false;
 		if (limit.compareTo(this.longestPause) < 0) {
 			this.longestPause = limit;
@@ -239,6 +259,7 @@ public final class RetrySchedule {
 	}
 
 	private void roundIsDue() {
+		// an announcement can still move a poll ahead in the limiter
 		this.wakeable &= this.poll;
 		this.onRoundDue.run();
 	}

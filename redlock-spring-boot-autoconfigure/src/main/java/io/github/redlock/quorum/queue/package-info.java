@@ -34,8 +34,8 @@
  * missed.
  * <li>Otherwise, the process asks when the lease expires, and after a second at the
  * latest. After an announcement, it waits one node timeout for itself and for each
- * process ahead. If the lock is probably still held, the round is a <b>poll</b>, which
- * waits behind other rounds under load.
+ * process ahead. Without an announcement, the round after a holder is a <b>poll</b>,
+ * which waits behind other rounds under load.
  * <li>If another process asks for the free lock, it is <b>reserved</b> for the first one,
  * which may have crashed. That one loses its place if the reservation expires. Each such
  * eviction halves the next reservation.
@@ -43,9 +43,8 @@
  * successor, the next caller for the same keys. Their fencing tokens come from a <b>token
  * range</b> that the round has allocated. At the end of this <b>batch</b>
  * ({@link io.github.redlock.quorum.round.Grant}), the lock is released. Along with the
- * release, the process takes a new ticket for its next caller, and rejoins the queue.
- * That caller postpones its first round until it is next, its pause ends, or a caller
- * behind it gives up and has to report the holder.
+ * release, the process takes a new ticket for its next caller, and rejoins the queue. The
+ * replies count as announcements, so that caller usually needs a single round.
  * <li>In a <b>split vote</b>, each contender wins only a minority. They release it, stay
  * in the queues, and the smallest ticket wins the next round. A random <b>back-off</b>
  * limits the wait for slow masters in such a round, and the pause after it.
@@ -55,10 +54,12 @@
  * <li>A first process that also waits for another key is <b>blocked</b>. Each of its
  * requests reserves its free keys until the next one is due, or it would starve.
  * <li>A caller that gives up <b>leaves</b> the queues, or passes its place on to the next
- * caller for the same key. If it was not the first, it reports what the first one has
- * found.
+ * caller for the same key. If it was not the first, it reports the last round of the
+ * first one. If there was none yet, that round begins early, and the caller briefly waits
+ * for it.
  * <li>A caller with little or no wait time gets <b>extra rounds</b>, up to five in total,
- * while it may win soon. Otherwise, all contenders could fail on a free lock.
+ * until a majority names the same holder. Otherwise, all contenders could fail on a free
+ * lock.
  * <li>A <b>foreign holder</b>, such as Redisson, ignores the queue. A caller that waits
  * for one listens to all releases. Later callers pause first, to let it have a turn.
  * </ul>

@@ -29,6 +29,7 @@ import io.github.redlock.quorum.master.AcquireReply.Unknown;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.time.Durations;
+import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Moment;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +81,7 @@ public final class Round {
 	 * @param splitTimeout how long to wait for the other masters once a majority has
 	 * answered and the vote is split
 	 */
-	public Round(Quorum quorum, LockRequest request, Moment start, long proposal, Duration splitTimeout) {
+	Round(Quorum quorum, LockRequest request, Moment start, long proposal, Duration splitTimeout) {
 		this.quorum = quorum;
 		this.request = request;
 		this.start = start;
@@ -88,6 +89,17 @@ public final class Round {
 		this.splitTimeout = splitTimeout;
 		this.replies = new Replies(quorum);
 		quorum.masters().forEach((master) -> this.claims.add(new Claim(this, master, quorum.settings().maxLease())));
+	}
+
+	/**
+	 * Create a round whose lease begins now, and whose tokens exceed a known one.
+	 */
+	public static Round above(long token, Quorum quorum, LockRequest request, Duration splitTimeout) {
+		Moment now = quorum.clocks().now();
+		long time = quorum.agreedTime();
+		// if the time is unknown, the round chooses its token after the replies
+		long proposal = (time != 0) ? Math.max(time, token + request.tokens()) : 0;
+		return new Round(quorum, request, now, proposal, splitTimeout);
 	}
 
 	/**
@@ -257,10 +269,10 @@ public final class Round {
 	}
 
 	/**
-	 * Return a future that completes when every master has answered or timed out.
+	 * Return a future that completes once no missing reply is likely to name the holder.
 	 */
-	public CompletableFuture<?> allReplies() {
-		return this.allReplies;
+	public CompletableFuture<?> holderKnown() {
+		return (this.verdict.join() == Verdict.BUSY && holder() == null) ? this.allReplies : Futures.done();
 	}
 
 	/**

@@ -319,7 +319,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	private void rejoin() {
-		schedule().beginAfterRelease(new LockRequest(KEYS, "this", LONG).withTicket(1), LONG);
+		schedule().beginAfter(new CompletableFuture<>(), new LockRequest(KEYS, "this", LONG).withTicket(1), LONG);
 	}
 
 	@Test

@@ -29,6 +29,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.github.redlock.Lease;
+import io.github.redlock.LockBusyException;
 import io.github.redlock.quorum.LockOptions;
 import io.github.redlock.quorum.QuorumLocks;
 import io.github.redlock.quorum.QuorumObserver;
@@ -68,6 +69,9 @@ class RoundTests implements Clocks {
 	private final RecordingMaster master = new RecordingMaster();
 
 	private final List<Runnable> scheduled = new ArrayList<>();
+
+	/** Tasks with a longer delay never run. */
+	private Duration longestScheduled = ENDLESS.dividedBy(10);
 
 	/** Those of the last quorum. */
 	private List<Master> masters = List.of();
@@ -396,6 +400,30 @@ class RoundTests implements Clocks {
 	}
 
 	@Test
+	void singleAttemptRepeatsASplitVoteWithoutAMasterThatIsSlow() {
+		RecordingMaster refusing = heldBy("contender");
+		CompletableFuture<Lease> attempt = singleAttempt(List.of(granting(), refusing, this.master));
+		refusing.acquired = granting().acquired;
+		IntStream.range(0, 2).forEach((timeout) -> runScheduled());
+		assertThat(attempt).isCompleted();
+	}
+
+	@Test
+	void singleAttemptThatFoundHoldersIsBusyEvenIfItsExtraRoundCannotBegin() {
+		List<RecordingMaster> masters = List.of(heldBy("crashed"), heldBy("one"), this.master);
+		this.master.acquired.completeExceptionally(new IllegalStateException("away"));
+		QuorumLocks locks = locks(masters);
+		LockOptions once = new LockOptions(REQUEST.lease(), Duration.ZERO);
+		CompletableFuture<Lease> attempt = locks.acquireAsync(REQUEST.keys(), once);
+		masters.forEach((master) -> master.acquired = new CompletableFuture<>());
+		IntStream.range(0, 100).forEach((i) -> locks.acquireAsync(List.of("other " + i), once));
+		this.longestScheduled = ENDLESS.multipliedBy(2);
+		runScheduled();
+		this.scheduled.get(this.scheduled.size() - 1).run();
+		assertThat(attempt).failsWithin(Duration.ZERO).withThrowableThat().withCauseInstanceOf(LockBusyException.class);
+	}
+
+	@Test
 	void waitsForASlowMasterIfItsVoteIsNeeded() {
 		RecordingMaster failing = new RecordingMaster();
 		failing.acquired.completeExceptionally(new IllegalStateException("away"));
@@ -408,9 +436,12 @@ class RoundTests implements Clocks {
 	}
 
 	private CompletableFuture<Lease> singleAttempt(List<RecordingMaster> masters) {
-		QuorumLocks locks = new QuorumLocks(masters.stream().map(RecordingMaster::node).toList(), SETTINGS,
-				Clocks.system(), this.loop, new Random(1), Runnable::run, List.of(), QuorumObserver.NONE);
-		return locks.acquireAsync(REQUEST.keys(), new LockOptions(REQUEST.lease(), Duration.ZERO));
+		return locks(masters).acquireAsync(REQUEST.keys(), new LockOptions(REQUEST.lease(), Duration.ZERO));
+	}
+
+	private QuorumLocks locks(List<RecordingMaster> masters) {
+		return new QuorumLocks(masters.stream().map(RecordingMaster::node).toList(), SETTINGS, Clocks.system(),
+				this.loop, new Random(1), Runnable::run, List.of(), QuorumObserver.NONE);
 	}
 
 	private static RecordingMaster heldBy(String owner) {
@@ -492,7 +523,7 @@ class RoundTests implements Clocks {
 	}
 
 	private Timer.Cancellable never(Runnable task, Duration delay) {
-		if (delay.compareTo(ENDLESS.dividedBy(10)) < 0) {
+		if (delay.compareTo(this.longestScheduled) <= 0) {
 			this.scheduled.add(task);
 		}
 		return () -> {
