@@ -356,6 +356,7 @@ final class Acquisition implements CallerQueues.Caller {
 	CompletableFuture<Void> handOver(Grant grant, Supplier<CompletableFuture<Void>> release) {
 		Acquisition successor = successor();
 		if (successor != null) {
+			// it has the same keys, so no other caller becomes the first
 			this.context.callers().leave(this);
 			return successor.continueBatchOrRejoin(grant, release);
 		}

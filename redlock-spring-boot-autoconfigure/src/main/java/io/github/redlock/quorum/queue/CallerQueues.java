@@ -46,7 +46,7 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 
 	/**
 	 * Remove a caller from its queues. Does nothing if it has left before: a holder
-	 * leaves when it passes its lock on or loses it, and again when it closes its lease.
+	 * leaves when it loses its lease, and again when it closes it.
 	 * @return those that are now the first in all of their queues instead
 	 */
 	public List<C> leave(C caller) {

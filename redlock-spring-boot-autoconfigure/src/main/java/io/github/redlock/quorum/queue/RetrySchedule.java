@@ -143,7 +143,8 @@ public final class RetrySchedule {
 
 	/**
 	 * Begin the first round after a release, even if other processes are ahead. It still
-	 * awaits the confirmation, or foreign holders would never find a free lock.
+	 * awaits the confirmation. Otherwise, release and request could share a message, and
+	 * foreign holders would never find the lock free in between.
 	 */
 	public void hurryFirstRound() {
 		if (this.precedingRelease != null) {
