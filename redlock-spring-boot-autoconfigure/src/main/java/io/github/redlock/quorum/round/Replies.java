@@ -181,7 +181,9 @@ public final class Replies {
 			.filter(Busy.class::isInstance)
 			.map(Busy.class::cast)
 			.sorted(Comparator.comparingLong(Busy::token))
-			.collect(Collectors.groupingBy((busy) -> (joinForeign && busy.isForeign()) ? "foreign" : busy.owner()));
+			// with several keys, the name may belong to another key than the owner
+			.collect(Collectors
+				.groupingBy((busy) -> (joinForeign && busy.isForeign()) ? "foreign" : busy.owner() + busy.instance()));
 		List<Busy> most = byHolder.values().stream().max(Comparator.comparingInt(List::size)).orElse(List.of());
 		return (most.size() >= masters) ? most.get((most.size() - 1) / 2) : null;
 	}
