@@ -46,12 +46,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Acquisition implements CallerQueues.Caller {
 
-	/**
-	 * After its wait time, a caller that has lost for a transient reason continues until
-	 * it has had this many rounds in total. Otherwise, all contenders could fail.
-	 */
-	private static final int MAX_ROUNDS_IF_OVERDUE = 5;
-
 	private final AcquisitionContext context;
 
 	private final Quorum quorum;
@@ -80,8 +74,6 @@ final class Acquisition implements CallerQueues.Caller {
 	private boolean queuedLocally;
 
 	private @Nullable Round round;
-
-	private int rounds;
 
 	/** The largest fencing token that the masters have reported. */
 	private long largestToken;
@@ -197,7 +189,8 @@ final class Acquisition implements CallerQueues.Caller {
 	private void limiterTimedOut() {
 		Round last = this.round;
 		// a reservation or a split vote must not make a free lock look busy
-		if (last != null && (last.verdict().join() == Verdict.BUSY || !deservesExtraRound(last))) {
+		if (last != null
+				&& (last.verdict().join() == Verdict.BUSY || !this.retries.allowsExtraRound(last, elapsed()))) {
 			giveUp(last);
 		}
 		else {
@@ -221,8 +214,7 @@ final class Acquisition implements CallerQueues.Caller {
 			this.largestToken = Math.max(this.largestToken, this.round.replies().max(AcquireReply::token));
 		}
 		int tokens = (this.queuedLocally || successor() != null) ? Grant.MAX_BATCH_SIZE : 1;
-		this.rounds++;
-		this.round = Round.above(this.largestToken, this.quorum, newRequest(tokens), this.retries.maxBackOff());
+		this.round = Round.above(this.largestToken, this.quorum, newRequest(tokens), this.retries.splitTimeout());
 		return this.round;
 	}
 
@@ -256,7 +248,7 @@ final class Acquisition implements CallerQueues.Caller {
 		if (this.doneWaiting) {
 			return;
 		}
-		if (deservesExtraRound(lost)) {
+		if (this.retries.allowsExtraRound(lost, elapsed())) {
 			this.retries.retry(verdict, lost.replies(), this.quorum.callTimeout());
 		}
 		else {
@@ -264,15 +256,8 @@ final class Acquisition implements CallerQueues.Caller {
 		}
 	}
 
-	private boolean deservesExtraRound(Round lost) {
-		// if a blocked process does not wait either, it leaves within one call
-		boolean staysBlocked = lost.replies().isReservedForBlockedProcess() && this.rounds > 1
-				&& elapsed().compareTo(this.quorum.callTimeout()) >= 0;
-		return lost.isLossTransient() && !staysBlocked && this.rounds < MAX_ROUNDS_IF_OVERDUE;
-	}
-
 	private void giveUp(Round lost) {
-		RedLockException failure = LockFailures.gaveUp(this.keys, lost, elapsed(), this.rounds, this.quorum);
+		RedLockException failure = LockFailures.gaveUp(this.keys, lost, elapsed(), this.retries.rounds(), this.quorum);
 		if (lost.verdict().join().isWithoutQuorum()) {
 			this.quorum.acquisitionLogger().failed("acquisition", String.valueOf(failure.getMessage()));
 		}
@@ -281,7 +266,7 @@ final class Acquisition implements CallerQueues.Caller {
 
 	private void succeed(Grant grant) {
 		HeldLease held = new HeldLease(this.context, grant, this.options, this);
-		held.begin(this.observation.acquired(held, this.rounds));
+		held.begin(this.observation.acquired(held, this.retries.rounds()));
 		this.succeeded = true;
 		if (!this.result.complete(held)) {
 			held.discard();
@@ -322,7 +307,7 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	void reportFailure(Throwable failure) {
-		this.observation.failed(failure, this.rounds);
+		this.observation.failed(failure, this.retries.rounds());
 		this.result.completeExceptionally(failure);
 	}
 
@@ -342,7 +327,9 @@ final class Acquisition implements CallerQueues.Caller {
 	void leave() {
 		for (Acquisition next : this.context.callers().leave(this)) {
 			// others may time out before the first round of the next caller is decided
-			next.lossToReport = this.lossToReport;
+			if (this.lossToReport != null && this.lossToReport.lossAppliesTo(next.keys)) {
+				next.lossToReport = this.lossToReport;
+			}
 			next.currentWait.cancel();
 			next.orFail(() -> next.retries.begin(next.timeLeft()));
 		}

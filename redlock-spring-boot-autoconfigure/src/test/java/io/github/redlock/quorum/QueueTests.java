@@ -443,6 +443,19 @@ class QueueTests implements InvocationHandler, Clocks {
 		assertThat(holderReportedTo(singleAttempt(locks))).isNull();
 	}
 
+	@Test
+	void callerLearnsTheHolderOfItsKeyAfterOneForSeveralKeysHasLeft() {
+		QuorumLocks locks = locks(Runnable::run);
+		this.holder = "b";
+		CompletableFuture<Lease> both = locks.acquireAsync(List.of("a", "other"), new LockOptions(LEASE, WAIT));
+		acquire(locks);
+		this.answered = new CompletableFuture<>();
+		both.cancel(false);
+		CompletableFuture<Lease> attempt = singleAttempt(locks);
+		this.answered.complete(null);
+		assertThat(holderReportedTo(attempt)).isEqualTo("instance b");
+	}
+
 	private static @Nullable String holderReportedTo(CompletableFuture<Lease> attempt) {
 		return ((LockBusyException) attempt.handle((lease, failure) -> failure).join()).getHolder();
 	}

@@ -27,6 +27,7 @@ import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Replies;
+import io.github.redlock.quorum.round.Round;
 import io.github.redlock.quorum.round.Verdict;
 import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.Timer;
@@ -48,6 +49,15 @@ public final class RetrySchedule {
 	 * reserve keys for a blocked process only a little longer.
 	 */
 	private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+	/** Enough to resolve a split vote, since the last of them waits for all masters. */
+	private static final int ROUNDS_FOR_SPLIT_VOTE = 5;
+
+	/**
+	 * How many call timeouts it may take to evict crashed processes. Their reservations
+	 * add up to two, and each eviction needs a round.
+	 */
+	private static final int TIMEOUTS_FOR_EVICTIONS = 4;
 
 	private final Quorum quorum;
 
@@ -78,6 +88,8 @@ public final class RetrySchedule {
 
 	/** When the pause ends, by the monotonic clock. */
 	private long pauseEnd;
+
+	private int rounds;
 
 	/** How many rounds in a row were lost without a holder or a reservation. */
 	private int backOffAttempts;
@@ -161,6 +173,7 @@ public final class RetrySchedule {
 	 * End the pause, and forget its announcements: the masters are about to be asked.
 	 */
 	public void roundBegins() {
+		this.rounds++;
 		this.pauseTimer.cancel();
 		this.wakeable = false;
 		this.precedingRelease = null;
@@ -187,9 +200,38 @@ public final class RetrySchedule {
 	}
 
 	/**
-	 * Return the upper bound of the next back-off.
+	 * Return whether a caller continues although its wait time has elapsed. Otherwise,
+	 * all contenders could fail on a free lock.
+	 * @param elapsed the time since the caller requested the lock
 	 */
-	public Duration maxBackOff() {
+	public boolean allowsExtraRound(Round lost, Duration elapsed) {
+		boolean roundsLeft = this.rounds < ROUNDS_FOR_SPLIT_VOTE;
+		long timeouts = elapsed.toNanos() / this.quorum.callTimeout().toNanos();
+		if (lost.replies().isReservedForBlockedProcess()) {
+			// if that process does not wait either, it leaves within one call
+			return roundsLeft && (this.rounds == 1 || timeouts < 1);
+		}
+		boolean evicting = lost.verdict().join() == Verdict.RESERVED && timeouts < TIMEOUTS_FOR_EVICTIONS;
+		return lost.isLossTransient() && (roundsLeft || evicting);
+	}
+
+	/**
+	 * Return how long a round waits for slow masters that could decide a split vote. A
+	 * new round is usually faster, but not if a minority keeps an orphaned lock.
+	 */
+	public Duration splitTimeout() {
+		return (this.backOffAttempts + 1 < ROUNDS_FOR_SPLIT_VOTE) ? maxBackOff()
+				: Durations.max(maxBackOff(), this.quorum.callTimeout());
+	}
+
+	/**
+	 * Return how many rounds have begun.
+	 */
+	public int rounds() {
+		return this.rounds;
+	}
+
+	private Duration maxBackOff() {
 		return this.quorum.settings().maxBackOff(this.backOffAttempts + 1);
 	}
 
