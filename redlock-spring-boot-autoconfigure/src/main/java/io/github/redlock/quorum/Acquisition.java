@@ -30,6 +30,7 @@ import io.github.redlock.quorum.queue.RetrySchedule;
 import io.github.redlock.quorum.round.Grant;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Round;
+import io.github.redlock.quorum.round.RoundLimiter.WaitingRound;
 import io.github.redlock.quorum.round.Verdict;
 import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.Futures;
@@ -67,8 +68,11 @@ final class Acquisition implements CallerQueues.Caller {
 	/** Completes with the first verdict, or when the caller stops waiting. */
 	private final CompletableFuture<@Nullable Void> firstVerdict = new CompletableFuture<>();
 
-	/** The timeout of the wait behind other callers, or the place in the limiter. */
-	private Timer.Cancellable currentWait = Timer.Cancellable.NONE;
+	/** The timeout of the wait behind other callers. */
+	private Timer.Cancellable queueTimeout = Timer.Cancellable.NONE;
+
+	/** The last round that was due, if it had to wait in the limiter. */
+	private @Nullable WaitingRound waitingRound;
 
 	/** Whether other callers of this process were ahead, so that a batch is likely. */
 	private boolean queuedLocally;
@@ -98,7 +102,7 @@ final class Acquisition implements CallerQueues.Caller {
 		this.lease = options.leaseAfter(Duration.ZERO);
 		this.start = this.quorum.clocks().nanoTime();
 		this.retries = new RetrySchedule(this.quorum, context.announcements(), context.random(), keys,
-				() -> orFail(this::awaitLimiter));
+				() -> orFail(this::awaitLimiter), this::overtakePolls);
 		this.observation = context.observer().acquiring(keys, options);
 		Futures.onCancel(this.result, (failure) -> this.quorum.loop().executeForCaller(() -> fail(failure)));
 	}
@@ -149,13 +153,13 @@ final class Acquisition implements CallerQueues.Caller {
 		}
 		else {
 			this.queuedLocally = true;
-			this.currentWait = this.quorum.loop().scheduleForCaller(this::prepareToGiveUp, timeLeft());
+			this.queueTimeout = this.quorum.loop().scheduleForCaller(this::prepareToGiveUp, timeLeft());
 		}
 	}
 
 	// the exception should name the holder, which the first caller may not know yet
 	private void prepareToGiveUp() {
-		this.currentWait = this.context.afterFirstVerdictOn(this.keys, this::giveUpBehindOthers);
+		this.queueTimeout = this.context.afterFirstVerdictOn(this.keys, this::giveUpBehindOthers);
 	}
 
 	private void giveUpBehindOthers() {
@@ -179,11 +183,17 @@ final class Acquisition implements CallerQueues.Caller {
 
 	// the limiter orders by time: a poll counts from now, or old waiters starve new ones
 	private void awaitLimiter() {
-		this.currentWait.cancel();
-		long since = this.retries.isPoll() ? this.quorum.clocks().nanoTime() : this.start;
-		this.currentWait = this.quorum.limiter()
+		boolean poll = this.round != null && this.retries.isPollAfter(this.round);
+		long since = poll ? this.quorum.clocks().nanoTime() : this.start;
+		this.waitingRound = this.quorum.limiter()
 			.begin(since, this::beginRound, Durations.max(timeLeft(), this.quorum.callTimeout()),
 					this::limiterTimedOut);
+	}
+
+	private void overtakePolls() {
+		if (this.waitingRound != null) {
+			this.waitingRound.reorder(this.start);
+		}
 	}
 
 	private void limiterTimedOut() {
@@ -315,7 +325,10 @@ final class Acquisition implements CallerQueues.Caller {
 		this.doneWaiting = true;
 		this.firstVerdict.complete(null);
 		this.retries.end();
-		this.currentWait.cancel();
+		this.queueTimeout.cancel();
+		if (this.waitingRound != null) {
+			this.waitingRound.cancel();
+		}
 		if (this.round != null) {
 			this.round.abandonIfUndecided();
 		}
@@ -330,7 +343,7 @@ final class Acquisition implements CallerQueues.Caller {
 			if (this.lossToReport != null && this.lossToReport.lossAppliesTo(next.keys)) {
 				next.lossToReport = this.lossToReport;
 			}
-			next.currentWait.cancel();
+			next.queueTimeout.cancel();
 			next.orFail(() -> next.retries.begin(next.timeLeft()));
 		}
 	}
@@ -353,7 +366,7 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	private CompletableFuture<Void> continueBatchOrRejoin(Grant previous, Supplier<CompletableFuture<Void>> release) {
-		this.currentWait.cancel();
+		this.queueTimeout.cancel();
 		orFail(() -> previous.next(this.lease, this.options.atLeast(), this.quorum.clocks().now())
 			.ifPresent(this::succeed));
 		if (this.succeeded) {

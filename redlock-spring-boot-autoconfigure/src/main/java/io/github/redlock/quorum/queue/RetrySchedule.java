@@ -34,13 +34,15 @@ import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules the rounds of an acquisition, one at a time. The next round begins after a
- * pause. If others have the lock, it begins earlier once a majority of the masters is
- * ready: each has announced that this process is next, or has granted the last round.
- * <p>
- * A round is a <i>poll</i> if the last one found a holder or a blocked process, and
- * nothing was announced since. In the {@code RoundLimiter}, polls wait behind other
- * rounds, so an announcement can still replace one that is due.
+ * Schedules the rounds of an acquisition, one at a time. Between two of them, it waits in
+ * one of two ways:
+ * <ul>
+ * <li>If others have the lock, it <i>awaits its turn</i> until a deadline. That is a
+ * second after the last round began, and replies and announcements can only advance it.
+ * The wait ends at once if a majority of the masters is ready: each has announced that
+ * this process is next, or has granted the last round.
+ * <li>Otherwise, it <i>backs off</i> for a time that no announcement shortens.
+ * </ul>
  */
 public final class RetrySchedule {
 
@@ -69,25 +71,24 @@ public final class RetrySchedule {
 
 	private final Runnable onRoundDue;
 
+	private final Runnable onAnnouncement;
+
 	/** The masters on which this process may be next, since the last round began. */
 	private final BitSet ready = new BitSet();
 
 	/** The release by the previous caller in this process, until the first round. */
 	private @Nullable CompletableFuture<?> precedingRelease;
 
-	/** Limits the next pause. Announcements lower it, even during a round. */
-	private Duration longestPause = POLL_INTERVAL;
+	/** When the wait for a turn ends, by the monotonic clock. */
+	private long deadline;
 
-	/** Whether the next round is a poll: assumed until the masters say otherwise. */
-	private boolean poll;
+	/** Whether the timer runs until the deadline. This ends when a round is due. */
+	private boolean awaitingTurn;
 
-	/** Whether an announcement advances the next round; not in a back-off or a round. */
-	private boolean wakeable;
+	private Timer.Cancellable timer = Timer.Cancellable.NONE;
 
-	private Timer.Cancellable pauseTimer = Timer.Cancellable.NONE;
-
-	/** When the pause ends, by the monotonic clock. */
-	private long pauseEnd;
+	/** Whether the lock may have become free since the last round began. */
+	private boolean mayBeFree;
 
 	private int rounds;
 
@@ -99,15 +100,17 @@ public final class RetrySchedule {
 	/**
 	 * Create a schedule.
 	 * @param onRoundDue leads to {@link #roundBegins()}, and then to {@link #retry} or
-	 * {@link #end()}. It runs again if an announcement replaces a poll.
+	 * {@link #end()}
+	 * @param onAnnouncement runs whenever the lock may have become free
 	 */
 	public RetrySchedule(Quorum quorum, Announcements announcements, RandomGenerator random, List<String> keys,
-			Runnable onRoundDue) {
+			Runnable onRoundDue, Runnable onAnnouncement) {
 		this.quorum = quorum;
 		this.announcements = announcements;
 		this.random = random;
 		this.keys = keys;
 		this.onRoundDue = onRoundDue;
+		this.onAnnouncement = onAnnouncement;
 	}
 
 	/**
@@ -138,8 +141,9 @@ public final class RetrySchedule {
 		}
 		this.announcements.register(this.keys, this);
 		this.precedingRelease = release;
+		setDeadline(POLL_INTERVAL);
 		this.quorum.masters().forEach((master) -> master.rejoinQueues(request, (ahead) -> rejoined(master, ahead)));
-		pauseUntilReady(longest);
+		awaitDeadline(longest);
 	}
 
 	private void rejoined(Master master, @Nullable Integer ahead) {
@@ -170,16 +174,14 @@ public final class RetrySchedule {
 	}
 
 	/**
-	 * End the pause, and forget its announcements: the masters are about to be asked.
+	 * Forget the announcements so far: the masters are about to be asked.
 	 */
 	public void roundBegins() {
 		this.rounds++;
-		this.pauseTimer.cancel();
-		this.wakeable = false;
 		this.precedingRelease = null;
 		this.ready.clear();
-		this.longestPause = POLL_INTERVAL;
-		this.poll = true;
+		this.mayBeFree = false;
+		setDeadline(POLL_INTERVAL);
 	}
 
 	/**
@@ -189,7 +191,6 @@ public final class RetrySchedule {
 	public void retry(Verdict verdict, Replies replies, Duration longest) {
 		Duration expected = verdict.isHeldOrReserved() ? replies.majorityFreeAfter() : randomBackOff();
 		this.backOffAttempts = verdict.isHeldOrReserved() ? 0 : this.backOffAttempts + 1;
-		this.poll &= verdict == Verdict.BUSY || replies.isReservedForBlockedProcess();
 		Duration pause = Durations.min(expected, longest);
 		if (verdict.isContended()) {
 			awaitTurn(pause, replies.masters(Granted.class::isInstance), replies.hasForeignHolder());
@@ -241,8 +242,7 @@ public final class RetrySchedule {
 
 	// ignores announcements, which the release of the lost round itself can cause
 	void backOff(Duration pause) {
-		this.wakeable = false;
-		pauseFor(Durations.min(pause, POLL_INTERVAL));
+		startTimer(Durations.min(pause, POLL_INTERVAL));
 	}
 
 	void awaitTurn(Duration pause, List<Master> granted, boolean foreignHolder) {
@@ -250,8 +250,9 @@ public final class RetrySchedule {
 		if (foreignHolder && this.foreignReleases == Timer.Cancellable.NONE) {
 			this.foreignReleases = this.announcements.subscribeToReleases(this.keys, this::markReady);
 		}
+		// first, since the wait may end at once
 		granted.forEach(this::markReady);
-		pauseUntilReady(pause);
+		awaitDeadline(pause);
 	}
 
 	void announced(Master master, int ahead) {
@@ -274,44 +275,55 @@ public final class RetrySchedule {
 		}
 	}
 
-	// shortens the current pause, or else the next one
+	// limits the current wait for a turn, or the one after the current round
 	private void askWithin(Duration limit) {
-		this.poll = false;
-		if (limit.compareTo(this.longestPause) < 0) {
-			this.longestPause = limit;
-			if (this.wakeable) {
-				pauseUntilReady(Duration.ofNanos(this.pauseEnd - this.quorum.clocks().nanoTime()));
+		this.mayBeFree = true;
+		this.onAnnouncement.run();
+		if (limit.compareTo(untilDeadline()) <= 0) {
+			setDeadline(limit);
+			if (this.awaitingTurn) {
+				startTimer(limit);
 			}
 		}
 	}
 
-	private void pauseUntilReady(Duration longest) {
-		this.wakeable = true;
-		pauseFor(Durations.min(longest, this.longestPause));
+	private void awaitDeadline(Duration longest) {
+		Duration pause = Durations.min(longest, untilDeadline());
+		setDeadline(pause);
+		this.awaitingTurn = true;
+		startTimer(pause);
 	}
 
-	private void pauseFor(Duration pause) {
-		this.pauseTimer.cancel();
-		this.pauseEnd = this.quorum.clocks().nanoTime() + pause.toNanos();
+	private void setDeadline(Duration fromNow) {
+		this.deadline = this.quorum.clocks().nanoTime() + fromNow.toNanos();
+	}
+
+	private Duration untilDeadline() {
+		return Duration.ofNanos(Math.max(0, this.deadline - this.quorum.clocks().nanoTime()));
+	}
+
+	private void startTimer(Duration pause) {
+		this.timer.cancel();
 		if (pause.isNegative() || pause.isZero()) {
 			roundIsDue();
 		}
 		else {
-			this.pauseTimer = this.quorum.loop().scheduleForCaller(this::roundIsDue, pause);
+			this.timer = this.quorum.loop().scheduleForCaller(this::roundIsDue, pause);
 		}
 	}
 
 	private void roundIsDue() {
-		// an announcement can still move a poll ahead in the limiter
-		this.wakeable &= this.poll;
+		this.awaitingTurn = false;
 		this.onRoundDue.run();
 	}
 
 	/**
-	 * Return whether the round that is due is a poll.
+	 * Return whether the next round is a <i>poll</i>, which is unlikely to succeed: the
+	 * last one found a holder or a blocked process, and nothing was announced since.
 	 */
-	public boolean isPoll() {
-		return this.poll;
+	public boolean isPollAfter(Round lost) {
+		return !this.mayBeFree
+				&& (lost.verdict().join() == Verdict.BUSY || lost.replies().isReservedForBlockedProcess());
 	}
 
 	/**
@@ -319,8 +331,8 @@ public final class RetrySchedule {
 	 */
 	public void end() {
 		this.announcements.unregister(this.keys, this);
-		this.wakeable = false;
-		this.pauseTimer.cancel();
+		this.awaitingTurn = false;
+		this.timer.cancel();
 		if (this.foreignReleases != Timer.Cancellable.NONE) {
 			this.foreignReleases.cancel();
 			this.announcements.rememberForeignHolder(this.keys);

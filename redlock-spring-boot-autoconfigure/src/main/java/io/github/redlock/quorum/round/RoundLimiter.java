@@ -22,7 +22,6 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 import io.github.redlock.quorum.time.Clocks;
@@ -77,25 +76,18 @@ public final class RoundLimiter {
 	 * @param timeout how long the round may wait
 	 * @param onTimeout runs if the round has not begun by then; it should cancel the
 	 * round
-	 * @return a handle to cancel the round and its timeout until it begins
+	 * @return the waiting round, or {@code null} if it has begun at once
 	 */
-	public Timer.Cancellable begin(long since, Supplier<CompletionStage<Verdict>> round, Duration timeout,
+	public @Nullable WaitingRound begin(long since, Supplier<CompletionStage<Verdict>> round, Duration timeout,
 			Runnable onTimeout) {
 		if (this.running < this.limit && this.waiting.isEmpty()) {
 			this.running++;
 			run(round);
-			return Timer.Cancellable.NONE;
+			return null;
 		}
-		AtomicBoolean cancelled = new AtomicBoolean();
-		WaitingRound next = new WaitingRound(since, this.nextId++,
-				() -> cancelled.get() ? CompletableFuture.completedStage(Verdict.ABANDONED) : round.get(),
-				this.loop.scheduleForCaller(onTimeout, timeout));
+		WaitingRound next = new WaitingRound(since, round, this.loop.scheduleForCaller(onTimeout, timeout));
 		this.waiting.add(next);
-		return () -> {
-			cancelled.set(true);
-			next.timeout.cancel();
-			this.waiting.remove(next);
-		};
+		return next;
 	}
 
 	private void run(Supplier<CompletionStage<Verdict>> round) {
@@ -118,7 +110,7 @@ public final class RoundLimiter {
 			WaitingRound first = Objects.requireNonNull(this.waiting.pollFirst());
 			first.timeout.cancel();
 			this.running++;
-			this.loop.execute(() -> run(first.round));
+			this.loop.execute(() -> run(first::begin));
 		}
 	}
 
@@ -126,8 +118,46 @@ public final class RoundLimiter {
 		return this.waiting.size();
 	}
 
-	private record WaitingRound(long since, long id, Supplier<CompletionStage<Verdict>> round,
-			Timer.Cancellable timeout) {
+	/**
+	 * A round that has to wait. Once it has begun, its methods have no effect.
+	 */
+	public final class WaitingRound {
+
+		private final long id = RoundLimiter.this.nextId++;
+
+		private final Supplier<CompletionStage<Verdict>> round;
+
+		private final Timer.Cancellable timeout;
+
+		private long since;
+
+		private boolean cancelled;
+
+		private WaitingRound(long since, Supplier<CompletionStage<Verdict>> round, Timer.Cancellable timeout) {
+			this.since = since;
+			this.round = round;
+			this.timeout = timeout;
+		}
+
+		/**
+		 * Move this round to the place of one that has been waiting since another time.
+		 */
+		public void reorder(long since) {
+			if (RoundLimiter.this.waiting.remove(this)) {
+				this.since = since;
+				RoundLimiter.this.waiting.add(this);
+			}
+		}
+
+		public void cancel() {
+			this.cancelled = true;
+			this.timeout.cancel();
+			RoundLimiter.this.waiting.remove(this);
+		}
+
+		private CompletionStage<Verdict> begin() {
+			return this.cancelled ? CompletableFuture.completedStage(Verdict.ABANDONED) : this.round.get();
+		}
 
 	}
 

@@ -39,6 +39,8 @@ import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -65,6 +67,8 @@ class WaitingBetweenRoundsTests implements Clocks {
 	private final Announcements announcements = new Announcements(this.quorum, "this");
 
 	private int asked;
+
+	private int announced;
 
 	private long nanos;
 
@@ -129,24 +133,23 @@ class WaitingBetweenRoundsTests implements Clocks {
 		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT.multipliedBy(2));
 	}
 
-	@Test
-	void pollIsDueOnceMoreIfThisProcessIsNextBeforeItBegins() {
+	@ParameterizedTest
+	@ValueSource(ints = { 0, 7, 100 })
+	void reportsASingleAnnouncementWhileAPollIsDue(int ahead) {
 		refused();
+		this.nanos += LONG.toNanos();
 		this.timeouts.remove(0).run();
-		assertThat(this.asked).isOne();
-		announceAll(0);
-		assertThat(this.asked).isEqualTo(2);
+		this.announced = 0;
+		announce(1, ahead);
+		assertThat(this.announced).isOne();
 	}
 
 	@Test
-	void pollIsDueOnceMoreIfOnlyAMinorityAnnouncesTheRelease() {
-		RetrySchedule waiting = refused();
-		this.nanos += LONG.toNanos();
+	void roundIsDueOnlyOnce() {
+		refused();
 		this.timeouts.remove(0).run();
-		assertThat(waiting.isPoll()).isTrue();
-		announce(1, 0);
-		assertThat(waiting.isPoll()).isFalse();
-		assertThat(this.asked).isEqualTo(2);
+		announceAll(0);
+		assertThat(this.asked).isOne();
 	}
 
 	@Test
@@ -181,8 +184,10 @@ class WaitingBetweenRoundsTests implements Clocks {
 		beginRound(waiting);
 		waiting.awaitTurn(NODE_TIMEOUT, List.of(), false);
 		this.nanos += Duration.ofMillis(20).toNanos();
+		List<Runnable> timers = List.copyOf(this.timeouts);
 		announceAll(1);
-		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT.minusMillis(20));
+		assertThat(this.timeouts).isEqualTo(timers);
+		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT);
 	}
 
 	@Test
@@ -357,7 +362,8 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	private RetrySchedule schedule() {
-		return new RetrySchedule(this.quorum, this.announcements, new Random(1), KEYS, () -> this.asked++);
+		return new RetrySchedule(this.quorum, this.announcements, new Random(1), KEYS, () -> this.asked++,
+				() -> this.announced++);
 	}
 
 	private RetrySchedule waiting() {

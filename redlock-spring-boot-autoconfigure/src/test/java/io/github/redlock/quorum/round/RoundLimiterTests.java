@@ -127,7 +127,7 @@ class RoundLimiterTests implements Clocks, Timer {
 		for (long i = 0; i < LOWEST_LIMIT; i++) {
 			begin(i);
 		}
-		Cancellable round = begin(100);
+		RoundLimiter.WaitingRound round = begin(100);
 		this.loop.execute(() -> {
 			end(1);
 			round.cancel();
@@ -137,7 +137,21 @@ class RoundLimiterTests implements Clocks, Timer {
 		assertThat(this.begun).doesNotContain(100L).endsWith(200L, 300L);
 	}
 
-	private Cancellable begin(long since) {
+	@Test
+	void reorderedRoundOvertakesLaterOnesAndBeginsOnlyOnce() {
+		for (long i = 0; i < LOWEST_LIMIT; i++) {
+			begin(i);
+		}
+		begin(200);
+		RoundLimiter.WaitingRound poll = begin(300);
+		poll.reorder(100);
+		end(1);
+		poll.reorder(100);
+		end(1);
+		assertThat(this.begun).endsWith(300L, 200L).doesNotHaveDuplicates();
+	}
+
+	private RoundLimiter.WaitingRound begin(long since) {
 		return this.limiter.begin(since, () -> {
 			this.begun.add(since);
 			CompletableFuture<Verdict> round = new CompletableFuture<>();
