@@ -224,7 +224,8 @@ final class Acquisition implements CallerQueues.Caller {
 			this.largestToken = Math.max(this.largestToken, this.round.replies().max(AcquireReply::token));
 		}
 		int tokens = (this.queuedLocally || successor() != null) ? Grant.MAX_BATCH_SIZE : 1;
-		this.round = Round.above(this.largestToken, this.quorum, newRequest(tokens), this.retries.splitTimeout());
+		Duration splitTimeout = this.retries.splitTimeout(timeLeft());
+		this.round = Round.above(this.largestToken, this.quorum, newRequest(tokens), splitTimeout);
 		return this.round;
 	}
 

@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -60,12 +59,13 @@ class CrashedInstanceTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(ints = { 0, 10 })
+	@CsvSource({ "0, 0", "10, 0", "0, 1", "0, 6" })
 	@Tag("long")
-	void slowMasterDecidesAgainstAnOrphanedLock(int waitSeconds) {
+	void slowMasterDecidesAgainstAnOrphanedLock(int waitSeconds, int waiters) {
 		orphanLock();
 		try (Wire slow = new Wire(this.masters.get(2));
 				Instance instance = Instance.start(nodesWith(slow), "redlock.node-timeout=2s")) {
+			IntStream.rangeClosed(1, waiters).forEach(this::queueCrashedProcess);
 			slow.delayAnswers(Duration.ofMillis(700));
 			assertThat(instance.lock(this.key).waitFor(Duration.ofSeconds(waitSeconds)).call(() -> true)).isTrue();
 		}

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 import io.github.redlock.quorum.master.AcquireReply.Granted;
+import io.github.redlock.quorum.master.AcquireReply.Reserved;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.round.Quorum;
@@ -212,16 +213,19 @@ public final class RetrySchedule {
 			// if that process does not wait either, it leaves within one call
 			return roundsLeft && (this.rounds == 1 || timeouts < 1);
 		}
-		boolean evicting = lost.verdict().join() == Verdict.RESERVED && timeouts < TIMEOUTS_FOR_EVICTIONS;
-		return lost.isLossTransient() && (roundsLeft || evicting);
+		boolean reserved = !lost.replies().masters(Reserved.class::isInstance).isEmpty();
+		return lost.isLossTransient() && (roundsLeft || (reserved && timeouts < TIMEOUTS_FOR_EVICTIONS));
 	}
 
 	/**
 	 * Return how long a round waits for slow masters that could decide a split vote. A
 	 * new round is usually faster, but not if a minority keeps an orphaned lock.
+	 * @param timeLeft what remains of the wait time; without it, this round may be the
+	 * last
 	 */
-	public Duration splitTimeout() {
-		return (this.backOffAttempts + 1 < ROUNDS_FOR_SPLIT_VOTE) ? maxBackOff()
+	public Duration splitTimeout(Duration timeLeft) {
+		int attempt = (timeLeft.compareTo(Duration.ZERO) > 0) ? this.backOffAttempts + 1 : this.rounds;
+		return (attempt < ROUNDS_FOR_SPLIT_VOTE) ? maxBackOff()
 				: Durations.max(maxBackOff(), this.quorum.callTimeout());
 	}
 
