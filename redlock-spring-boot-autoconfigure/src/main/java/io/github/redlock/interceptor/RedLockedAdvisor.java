@@ -27,7 +27,7 @@ import org.springframework.aop.support.StaticMethodMatcherPointcutAdvisor;
  *
  * @since 0.1.0
  */
-public class RedLockedAdvisor extends StaticMethodMatcherPointcutAdvisor {
+public final class RedLockedAdvisor extends StaticMethodMatcherPointcutAdvisor {
 
 	private final transient IntSupplier order;
 
