@@ -76,7 +76,7 @@ class TroubleshootingTests {
 			"How long a Redis master takes to answer", "a transaction", "ERR invalid password", "ERR AUTH",
 			"ERR DB index is out of range", "ERR unknown command", "Unknown Redis command called from",
 			"ERR This instance has cluster support disabled", ", with args beginning with(?s:.*)",
-			"^Received fatal alert: .*(certificate|unknown_ca)", "ACL failure in script",
+			"Received fatal alert: .*(certificate|unknown_ca)", "ACL failure in script",
 			"The user executing the script can't", "\\. channel: (?s:.*)",
 			"(ERR Error running script \\(call to \\w+\\): )?(@user_script: ?\\d+: )*-?",
 			"script: (\\w+, )?on @user_script:\\d+(?s:.*)", "Unknown command called from");

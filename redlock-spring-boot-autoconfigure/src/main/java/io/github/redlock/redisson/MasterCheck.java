@@ -47,8 +47,9 @@ final class MasterCheck {
 
 	private static final Log logger = LogFactory.getLog(MasterCheck.class);
 
+	/** Newer JDKs put the name of the alert in front of this text, too. */
 	private static final Pattern REJECTED_CERTIFICATE = Pattern
-		.compile("^Received fatal alert: .*(certificate|unknown_ca)");
+		.compile("Received fatal alert: .*(certificate|unknown_ca)");
 
 	/** With more, both sides of a network partition can have a primary with a replica. */
 	private static final int MAX_REPLICAS = 2;
@@ -217,22 +218,31 @@ final class MasterCheck {
 			return new Misconfiguration(name, "does not speak the protocol of Redis",
 					"Correct its host and port, or write 'rediss://' if the port requires TLS.");
 		}
+		return tlsMisconfiguration(name, failure);
+	}
+
+	private static @Nullable Misconfiguration tlsMisconfiguration(String name, Throwable failure) {
 		if (find(failure, NotSslRecordException.class) != null) {
 			return new Misconfiguration(name, "does not support TLS on that port",
 					"Write 'redis://' instead of 'rediss://', or use the port for TLS.");
 		}
 		Throwable untrusted = find(failure, CertificateException.class);
-		Throwable handshake = (untrusted != null) ? untrusted : find(failure, SSLHandshakeException.class);
-		if (handshake != null && REJECTED_CERTIFICATE.matcher(String.valueOf(handshake.getMessage())).find()) {
+		if (untrusted != null) {
+			return new Misconfiguration(name, "cannot be trusted (" + untrusted.getMessage() + ")",
+					"Set 'ssl-bundle' of that element of 'redlock.nodes' to an SSL bundle that trusts its certificate. The certificate must be issued for exactly that host.");
+		}
+		Throwable handshake = find(failure, SSLHandshakeException.class);
+		if (handshake == null || find(failure, SslHandshakeTimeoutException.class) != null) {
+			return null;
+		}
+		if (REJECTED_CERTIFICATE.matcher(String.valueOf(handshake.getMessage())).find()) {
 			return new Misconfiguration(name,
 					"rejects the certificate of this application (" + handshake.getMessage() + ")",
 					"Add a key store with a certificate that the server trusts to the SSL bundle, and name the bundle in 'ssl-bundle' of that element of 'redlock.nodes'.");
 		}
-		if (handshake != null && find(failure, SslHandshakeTimeoutException.class) == null) {
-			return new Misconfiguration(name, "cannot be trusted (" + handshake.getMessage() + ")",
-					"Set 'ssl-bundle' of that element of 'redlock.nodes' to an SSL bundle that trusts its certificate. The certificate must be issued for exactly that host.");
-		}
-		return null;
+		// TLS 1.2 has no alert for a missing client certificate
+		return new Misconfiguration(name, "does not complete the TLS handshake (" + handshake.getMessage() + ")",
+				"If the server requires a client certificate, add a key store to the SSL bundle. Otherwise, enable a protocol and a cipher that the server supports in the 'options' of the bundle.");
 	}
 
 	private static @Nullable String findReply(Throwable failure, Predicate<String> condition) {

@@ -147,8 +147,34 @@ class TlsTests {
 	void reportsAMissingClientCertificate(CapturedOutput output) {
 		assertThatException().isThrownBy(() -> run(nodes("rediss", "127.0.0.1", "trusting"),
 				"spring.ssl.bundle.pem.trusting.truststore.certificate=" + this.server.certificate()));
-		assertThat(output).contains("rejects the certificate of this application (Received fatal alert",
-				"Add a key store");
+		assertThat(output).contains("rejects the certificate of this application (", "Add a key store");
+	}
+
+	@Test
+	void reportsAClientCertificateThatTheServerDoesNotTrust(CapturedOutput output) throws IOException {
+		this.client = PemFiles.create(Files.createDirectory(this.directory.resolve("other")), "client", "dns:client");
+		assertThatException().isThrownBy(() -> run(nodes("rediss", "127.0.0.1", "redis")));
+		assertThat(output).contains("rejects the certificate of this application (", "Add a key store");
+	}
+
+	@Test
+	void suggestsAClientCertificateAlthoughTls12DoesNotNameTheReason(CapturedOutput output) {
+		assertThatException().isThrownBy(() -> run(nodes("rediss", "127.0.0.1", "trusting"),
+				"spring.ssl.bundle.pem.trusting.truststore.certificate=" + this.server.certificate(),
+				"spring.ssl.bundle.pem.trusting.options.enabled-protocols=TLSv1.2"));
+		assertThat(output).contains("does not complete the TLS handshake (", "add a key store")
+			.doesNotContain("cannot be trusted");
+	}
+
+	@Test
+	void reportsThatNoProtocolIsEnabledOnBothSides(CapturedOutput output) {
+		for (RedisMasters each : this.masters) {
+			assertThat(MasterProbe.of(each.get(0)).command("CONFIG", "SET", "tls-protocols", "TLSv1.3")).contains("OK");
+		}
+		assertThatException().isThrownBy(() -> run(nodes("rediss", "127.0.0.1", "redis"),
+				"spring.ssl.bundle.pem.redis.options.enabled-protocols=TLSv1.2"));
+		assertThat(output).contains("does not complete the TLS handshake (", "protocol_version", "'options'")
+			.doesNotContain("cannot be trusted");
 	}
 
 	@Test
