@@ -26,6 +26,8 @@ import io.github.redlock.Lease;
 import io.github.redlock.LockBusyException;
 import io.github.redlock.quorum.round.Grant;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -118,6 +120,22 @@ class ContentionTests {
 		holder.close();
 		this.world.run(Duration.ofMillis(300));
 		assertThat(alive).isCompleted();
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 5, 10, 20, 30, 40, 60, 80, 120, 200 })
+	void waiterAcquiresALockThatIsReleasedJustInTimeAlthoughASlowMasterDecides(int millisLeft) {
+		this.world.addFastMasters();
+		this.world.orphanLock("a");
+		Lease holder = holdA();
+		this.world.slowDownMaster(Duration.ofNanos(1));
+		this.world.delayMessages(Duration.ofMillis(22), Duration.ofMillis(22));
+		Duration wait = Duration.ofMillis(6500);
+		CompletableFuture<Lease> waiter = laterProcess().acquireAsync(List.of("a"), PATIENT.withWaitFor(wait));
+		this.world.run(wait.minusMillis(millisLeft));
+		holder.closeAsync();
+		this.world.run(Duration.ofSeconds(1));
+		assertThat(waiter).succeedsWithin(Duration.ZERO);
 	}
 
 	@Test

@@ -65,6 +65,8 @@ final class PausedWorld implements InvocationHandler, Clocks {
 
 	private final List<LockNode> fastMasters = new ArrayList<>();
 
+	private final List<LockTable> fastTables = new ArrayList<>();
+
 	private final List<RedLockListener> listeners = new ArrayList<>();
 
 	private final List<QuorumLocks> processes = new ArrayList<>();
@@ -157,6 +159,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	void addFastMasters() {
 		for (boolean mayCrash : List.of(true, false)) {
 			LockTable own = table();
+			this.fastTables.add(own);
 			this.fastMasters.add(node((proxy, method, arguments) -> {
 				boolean fails = mayCrash && this.fastMasterCrashed && method.getReturnType() == CompletionStage.class;
 				return fails ? CompletableFuture.failedStage(new IllegalStateException("crashed"))
@@ -167,6 +170,15 @@ final class PausedWorld implements InvocationHandler, Clocks {
 
 	void crashFastMaster() {
 		this.fastMasterCrashed = true;
+	}
+
+	/**
+	 * Leave the lock of a crashed process on one of the {@link #addFastMasters fast}
+	 * masters, for a minute.
+	 * @param key the key
+	 */
+	void orphanLock(String key) {
+		this.fastTables.get(0).acquire(new LockRequest(List.of(key), "f".repeat(32), Duration.ofMinutes(1)), 0);
 	}
 
 	/**

@@ -220,11 +220,12 @@ public final class RetrySchedule {
 	/**
 	 * Return how long a round waits for slow masters that could decide a split vote. A
 	 * new round is usually faster, but not if a minority keeps an orphaned lock.
-	 * @param timeLeft what remains of the wait time; without it, this round may be the
+	 * @param timeLeft what remains of the wait time; a round that outlasts it may be the
 	 * last
 	 */
 	public Duration splitTimeout(Duration timeLeft) {
-		int attempt = (timeLeft.compareTo(Duration.ZERO) > 0) ? this.backOffAttempts + 1 : this.rounds;
+		boolean endsInTime = timeLeft.compareTo(this.quorum.callTimeout().plus(maxBackOff())) > 0;
+		int attempt = endsInTime ? this.backOffAttempts + 1 : this.rounds;
 		return (attempt < ROUNDS_FOR_SPLIT_VOTE) ? maxBackOff()
 				: Durations.max(maxBackOff(), this.quorum.callTimeout());
 	}
