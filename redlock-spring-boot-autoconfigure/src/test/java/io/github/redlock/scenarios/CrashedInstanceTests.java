@@ -87,6 +87,21 @@ class CrashedInstanceTests {
 		}
 	}
 
+	@Test
+	void singleAttemptEndsOnceAMajorityKnowsTheOwnerEvenIfItsNameIsUncertain() {
+		String held = this.key + ":held";
+		orphanLock();
+		try (Wire silent = new Wire(this.masters.get(2));
+				Instance instance = Instance.start(nodesWith(silent), "redlock.node-timeout=1s");
+				Instance holder = Instance.start(this.masters.nodes());
+				Lease lease = holder.lock(held).acquire()) {
+			silent.delayAnswers(Duration.ofSeconds(3));
+			assertThatExceptionOfType(LockBusyException.class)
+				.isThrownBy(() -> instance.lock(this.key, held).waitFor(Duration.ZERO).acquire())
+				.withMessageContaining(" and 1 round ");
+		}
+	}
+
 	private void queueCrashedProcess(int ticket) {
 		String process = "%08x".formatted(ticket);
 		String second = Long.toString(System.currentTimeMillis() / 1000);

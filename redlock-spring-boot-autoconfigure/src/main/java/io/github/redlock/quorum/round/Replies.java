@@ -157,7 +157,18 @@ public final class Replies {
 	 * Return whether a client that does not queue on the masters holds the lock.
 	 */
 	public boolean hasForeignHolder() {
-		return count((reply) -> reply instanceof Busy busy && busy.isForeign()) > 0;
+		return heldByForeignOwners() > 0;
+	}
+
+	/**
+	 * Return whether one owner holds the lock on a majority, or foreign holders do.
+	 */
+	boolean isHeldOnMajority() {
+		return isMajority(Math.max(heldByOneOwner(), heldByForeignOwners()));
+	}
+
+	private int heldByForeignOwners() {
+		return count((reply) -> reply instanceof Busy busy && busy.isForeign());
 	}
 
 	/**

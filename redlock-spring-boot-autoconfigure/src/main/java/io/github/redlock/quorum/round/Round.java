@@ -256,7 +256,7 @@ public final class Round {
 	public boolean isLossTransient() {
 		return switch (this.verdict.join()) {
 			case MASTERS_UNSETTLED, CLOCKS_DIFFER -> true;
-			case BUSY, RESERVED, SPLIT -> holder() == null;
+			case BUSY, RESERVED, SPLIT -> !this.replies.isHeldOnMajority();
 			default -> false;
 		};
 	}
