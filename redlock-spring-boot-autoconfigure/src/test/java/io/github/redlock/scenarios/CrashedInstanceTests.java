@@ -95,6 +95,7 @@ class CrashedInstanceTests {
 				Instance instance = Instance.start(nodesWith(silent), "redlock.node-timeout=1s");
 				Instance holder = Instance.start(this.masters.nodes());
 				Lease lease = holder.lock(held).acquire()) {
+			holder.awaitMasters();
 			silent.delayAnswers(Duration.ofSeconds(3));
 			assertThatExceptionOfType(LockBusyException.class)
 				.isThrownBy(() -> instance.lock(this.key, held).waitFor(Duration.ZERO).acquire())
