@@ -170,7 +170,8 @@ class SimulationTests {
 		return switch (setting) {
 			case USUAL, NEW_MASTERS -> usual;
 			case CROWDED, CALM, MIXED -> Math.max(1, usual / 10);
-			case DISTANT, LOADED -> Math.max(1, usual / 100);
+			case LOADED -> Math.max(1, usual / 30);
+			case DISTANT -> Math.max(1, usual / 100);
 			default -> Math.max(1, usual / 3);
 		};
 	}

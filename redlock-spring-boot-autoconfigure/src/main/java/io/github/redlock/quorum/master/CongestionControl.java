@@ -101,7 +101,8 @@ final class CongestionControl {
 		this.latency = Math.min(roundTrip, former + (roundTrip - former) / SMOOTHING_DIVISOR);
 		// the delay of a short message is jitter, against which a smaller size is useless
 		boolean fullAndSlow = keys >= this.nonUrgentKeyLimit && processing - this.latency > this.nodeTimeout / 2;
-		if (fullAndSlow || processing > this.nodeTimeout) {
+		// other processes wait behind all unanswered messages, and would time out
+		if (fullAndSlow || roundTrip > this.nodeTimeout) {
 			slowDown();
 			return;
 		}
