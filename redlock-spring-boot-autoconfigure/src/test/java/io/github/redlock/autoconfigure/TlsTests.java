@@ -147,7 +147,8 @@ class TlsTests {
 	void reportsAMissingClientCertificate(CapturedOutput output) {
 		assertThatException().isThrownBy(() -> run(nodes("rediss", "127.0.0.1", "trusting"),
 				"spring.ssl.bundle.pem.trusting.truststore.certificate=" + this.server.certificate()));
-		assertThat(output).contains("rejects the certificate of this application (", "Add a key store");
+		assertThat(output).contains("rejects the certificate of this application (", "Received fatal alert",
+				"Add a key store");
 	}
 
 	@Test

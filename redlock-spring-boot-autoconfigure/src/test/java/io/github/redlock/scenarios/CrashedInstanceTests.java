@@ -73,33 +73,26 @@ class CrashedInstanceTests {
 
 	@Test
 	void orphanedLockOnOneOfSeveralKeysIsNotReportedAsTheHolder() {
-		String held = this.key + ":held";
-		orphanLock();
-		try (Wire slow = new Wire(this.masters.get(2));
-				Instance instance = Instance.start(nodesWith(slow), "redlock.node-timeout=2s");
-				Instance holder = Instance.start(this.masters.nodes(), "redlock.instance-name=holder");
-				Lease lease = holder.lock(held).acquire()) {
-			slow.delayAnswers(Duration.ofMillis(100));
-			assertThatExceptionOfType(LockBusyException.class)
-				.isThrownBy(() -> instance.lock(this.key, held).waitFor(Duration.ZERO).acquire())
-				.extracting(LockBusyException::getHolder)
-				.isEqualTo("holder");
-		}
+		assertThat(attemptOrphanedAndHeldKey(Duration.ofMillis(100)).getHolder()).isEqualTo("holder");
 	}
 
 	@Test
 	void singleAttemptEndsOnceAMajorityKnowsTheOwnerEvenIfItsNameIsUncertain() {
+		assertThat(attemptOrphanedAndHeldKey(Duration.ofSeconds(3))).hasMessageContaining(" and 1 round ");
+	}
+
+	private LockBusyException attemptOrphanedAndHeldKey(Duration delayOfThirdMaster) {
 		String held = this.key + ":held";
 		orphanLock();
-		try (Wire silent = new Wire(this.masters.get(2));
-				Instance instance = Instance.start(nodesWith(silent), "redlock.node-timeout=1s");
-				Instance holder = Instance.start(this.masters.nodes());
+		try (Wire third = new Wire(this.masters.get(2));
+				Instance instance = Instance.start(nodesWith(third), "redlock.node-timeout=1s");
+				Instance holder = Instance.start(this.masters.nodes(), "redlock.instance-name=holder");
 				Lease lease = holder.lock(held).acquire()) {
 			holder.awaitMasters();
-			silent.delayAnswers(Duration.ofSeconds(3));
-			assertThatExceptionOfType(LockBusyException.class)
+			third.delayAnswers(delayOfThirdMaster);
+			return assertThatExceptionOfType(LockBusyException.class)
 				.isThrownBy(() -> instance.lock(this.key, held).waitFor(Duration.ZERO).acquire())
-				.withMessageContaining(" and 1 round ");
+				.actual();
 		}
 	}
 
