@@ -199,8 +199,7 @@ final class Acquisition implements CallerQueues.Caller {
 	private void limiterTimedOut() {
 		Round last = this.round;
 		// a reservation or a split vote must not make a free lock look busy
-		if (last != null
-				&& (last.verdict().join() == Verdict.BUSY || !this.retries.allowsExtraRound(last, elapsed()))) {
+		if (last != null && (last.foundLockTaken() || !last.isLossTransient())) {
 			giveUp(last);
 		}
 		else {
@@ -224,8 +223,7 @@ final class Acquisition implements CallerQueues.Caller {
 			this.largestToken = Math.max(this.largestToken, this.round.replies().max(AcquireReply::token));
 		}
 		int tokens = (this.queuedLocally || successor() != null) ? Grant.MAX_BATCH_SIZE : 1;
-		Duration splitTimeout = this.retries.splitTimeout(timeLeft());
-		this.round = Round.above(this.largestToken, this.quorum, newRequest(tokens), splitTimeout);
+		this.round = Round.above(this.largestToken, this.quorum, newRequest(tokens), this.retries.splitTimeout());
 		return this.round;
 	}
 
@@ -248,21 +246,15 @@ final class Acquisition implements CallerQueues.Caller {
 			succeed(Grant.first(decided));
 		}
 		else if (timeLeft.compareTo(Duration.ZERO) > 0) {
-			this.retries.retry(verdict, decided.replies(), timeLeft);
+			this.retries.retry(decided, timeLeft);
 		}
 		else {
-			decided.holderKnown().thenRun(() -> orFail(() -> extraRoundOrGiveUp(decided, verdict)));
+			decided.holderKnown().thenRun(() -> orFail(() -> extraRoundOrGiveUp(decided)));
 		}
 	}
 
-	private void extraRoundOrGiveUp(Round lost, Verdict verdict) {
-		if (this.doneWaiting) {
-			return;
-		}
-		if (this.retries.allowsExtraRound(lost, elapsed())) {
-			this.retries.retry(verdict, lost.replies(), this.quorum.callTimeout());
-		}
-		else {
+	private void extraRoundOrGiveUp(Round lost) {
+		if (!this.doneWaiting && !this.retries.retryInOvertime(lost)) {
 			giveUp(lost);
 		}
 	}

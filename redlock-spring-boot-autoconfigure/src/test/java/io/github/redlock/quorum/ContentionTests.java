@@ -138,6 +138,29 @@ class ContentionTests {
 		assertThat(waiter).succeedsWithin(Duration.ZERO);
 	}
 
+	@ParameterizedTest
+	@ValueSource(ints = { 0, 500, 6500 })
+	void callerOutlastsCrashedProcessesWhateverItsWaitTime(int millis) {
+		Lease holder = holdA();
+		IntStream.range(0, 6).forEach((i) -> this.world.queueCrashedProcess("a"));
+		Duration wait = Duration.ofMillis(millis);
+		this.world.schedule(holder::close, wait.minusMillis(10));
+		CompletableFuture<Lease> alive = laterProcess().acquireAsync(List.of("a"), PATIENT.withWaitFor(wait));
+		this.world.run(wait.plusMillis(300));
+		assertThat(alive).succeedsWithin(Duration.ZERO);
+	}
+
+	@Test
+	void waiterGivesUpOnTimeIfTheHolderIsKnown() {
+		holdA();
+		Duration wait = Duration.ofMillis(6500);
+		CompletableFuture<Lease> waiter = laterProcess().acquireAsync(List.of("a"), PATIENT.withWaitFor(wait));
+		this.world.run(wait);
+		assertThat(waiter).failsWithin(Duration.ZERO)
+			.withThrowableOfType(ExecutionException.class)
+			.withCauseInstanceOf(LockBusyException.class);
+	}
+
 	@Test
 	void crashedProcessNoLongerCountsAsWaiting() {
 		holdA();

@@ -53,8 +53,8 @@ public final class RetrySchedule {
 	 */
 	private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-	/** Enough to resolve a split vote, since the last of them waits for all masters. */
-	private static final int ROUNDS_FOR_SPLIT_VOTE = 5;
+	/** How many further rounds suffice to resolve a split vote. */
+	private static final int RETRIES_FOR_SPLIT_VOTE = 4;
 
 	/**
 	 * How many call timeouts it may take to evict crashed processes. Their reservations
@@ -95,6 +95,12 @@ public final class RetrySchedule {
 
 	/** How many rounds in a row were lost without a holder or a reservation. */
 	private int backOffAttempts;
+
+	/** How many rounds were scheduled after the wait time had elapsed. */
+	private int extraRounds;
+
+	/** When the first of them was scheduled, by the monotonic clock. */
+	private long overtimeStart;
 
 	private Timer.Cancellable foreignReleases = Timer.Cancellable.NONE;
 
@@ -189,7 +195,9 @@ public final class RetrySchedule {
 	 * Schedule the next round after one that was lost.
 	 * @param longest the maximum pause before it
 	 */
-	public void retry(Verdict verdict, Replies replies, Duration longest) {
+	public void retry(Round lost, Duration longest) {
+		Verdict verdict = lost.verdict().join();
+		Replies replies = lost.replies();
 		Duration expected = verdict.isHeldOrReserved() ? replies.majorityFreeAfter() : randomBackOff();
 		this.backOffAttempts = verdict.isHeldOrReserved() ? 0 : this.backOffAttempts + 1;
 		Duration pause = Durations.min(expected, longest);
@@ -202,32 +210,41 @@ public final class RetrySchedule {
 	}
 
 	/**
-	 * Return whether a caller continues although its wait time has elapsed. Otherwise,
-	 * all contenders could fail on a free lock.
-	 * @param elapsed the time since the caller requested the lock
+	 * Schedule an extra round although the wait time has elapsed, if the lock may be
+	 * free. Otherwise, all contenders could fail on a free lock.
+	 * @return whether the caller continues
 	 */
-	public boolean allowsExtraRound(Round lost, Duration elapsed) {
-		boolean roundsLeft = this.rounds < ROUNDS_FOR_SPLIT_VOTE;
-		long timeouts = elapsed.toNanos() / this.quorum.callTimeout().toNanos();
+	public boolean retryInOvertime(Round lost) {
+		long now = this.quorum.clocks().nanoTime();
+		if (this.extraRounds == 0) {
+			this.overtimeStart = now;
+		}
+		if (!isWorthAnExtraRound(lost, (now - this.overtimeStart) / this.quorum.callTimeout().toNanos())) {
+			return false;
+		}
+		this.extraRounds++;
+		retry(lost, this.quorum.callTimeout());
+		return true;
+	}
+
+	private boolean isWorthAnExtraRound(Round lost, long elapsedCallTimeouts) {
 		if (lost.replies().isReservedForBlockedProcess()) {
 			// if that process does not wait either, it leaves within one call
-			return roundsLeft && (this.rounds == 1 || timeouts < 1);
+			return elapsedCallTimeouts < 1;
 		}
-		boolean reserved = !lost.replies().masters(Reserved.class::isInstance).isEmpty();
-		return lost.isLossTransient() && (roundsLeft || (reserved && timeouts < TIMEOUTS_FOR_EVICTIONS));
+		boolean evicting = !lost.replies().masters(Reserved.class::isInstance).isEmpty()
+				&& elapsedCallTimeouts < TIMEOUTS_FOR_EVICTIONS;
+		return lost.isLossTransient() && (this.extraRounds < RETRIES_FOR_SPLIT_VOTE || evicting);
 	}
 
 	/**
 	 * Return how long a round waits for slow masters that could decide a split vote. A
-	 * new round is usually faster, but not if a minority keeps an orphaned lock.
-	 * @param timeLeft what remains of the wait time; a round that outlasts it may be the
-	 * last
+	 * new round is usually faster. But a minority may keep an orphaned lock, so a caller
+	 * awaits all masters before it gives up, and after repeated split votes.
 	 */
-	public Duration splitTimeout(Duration timeLeft) {
-		boolean endsInTime = timeLeft.compareTo(this.quorum.callTimeout().plus(maxBackOff())) > 0;
-		int attempt = endsInTime ? this.backOffAttempts + 1 : this.rounds;
-		return (attempt < ROUNDS_FOR_SPLIT_VOTE) ? maxBackOff()
-				: Durations.max(maxBackOff(), this.quorum.callTimeout());
+	public Duration splitTimeout() {
+		boolean awaitAll = this.extraRounds > 0 || this.backOffAttempts >= RETRIES_FOR_SPLIT_VOTE;
+		return awaitAll ? Durations.max(maxBackOff(), this.quorum.callTimeout()) : maxBackOff();
 	}
 
 	/**
@@ -324,11 +341,10 @@ public final class RetrySchedule {
 
 	/**
 	 * Return whether the next round is a <i>poll</i>, which is unlikely to succeed: the
-	 * last one found a holder or a blocked process, and nothing was announced since.
+	 * last one found the lock taken, and nothing was announced since.
 	 */
 	public boolean isPollAfter(Round lost) {
-		return !this.mayBeFree
-				&& (lost.verdict().join() == Verdict.BUSY || lost.replies().isReservedForBlockedProcess());
+		return !this.mayBeFree && lost.foundLockTaken();
 	}
 
 	/**

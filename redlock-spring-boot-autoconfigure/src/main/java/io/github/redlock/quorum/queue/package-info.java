@@ -57,9 +57,9 @@
  * caller for the same key. If it was not the first, it reports the last round of the
  * first one. If there was none yet, that round begins early, and the caller briefly waits
  * for it.
- * <li>A caller with little or no wait time gets <b>extra rounds</b> until a majority
- * names the same holder: five in total, or more while it evicts crashed processes.
- * Otherwise, all contenders could fail on a free lock.
+ * <li>A caller whose wait time has elapsed gets <b>extra rounds</b> until a majority
+ * names the same holder: four, or more while it evicts crashed processes. Otherwise, all
+ * contenders could fail on a free lock.
  * <li>A <b>foreign holder</b>, such as Redisson, ignores the queue. A caller that waits
  * for one listens to all releases. Later callers pause first, to let it have a turn.
  * </ul>

@@ -262,6 +262,14 @@ public final class Round {
 	}
 
 	/**
+	 * Return whether this round was lost to a holder, or to a process that is first in
+	 * the queue and waits for further keys.
+	 */
+	public boolean foundLockTaken() {
+		return this.verdict.join() == Verdict.BUSY || this.replies.isReservedForBlockedProcess();
+	}
+
+	/**
 	 * Return the holder to which this round was lost, if a majority names it.
 	 */
 	public @Nullable Busy holder() {
