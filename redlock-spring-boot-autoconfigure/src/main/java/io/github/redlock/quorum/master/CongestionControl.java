@@ -22,13 +22,15 @@ import java.time.Duration;
  * Decides how much is sent to a master at a time, since many processes may share a slow
  * one.
  * <ul>
- * <li>The <b>size</b> of a message is halved when an answer is late, and grows linearly,
- * as in the congestion control of TCP. It recovers quickly while the master has no queue.
+ * <li>The <b>size</b> of a message is halved when answers are late, once per window, and
+ * grows linearly, as in the congestion control of TCP (RFC 5681). It recovers quickly
+ * while the master has no queue.
  * <li>The <b>window</b> is two messages. A distant master receives up to 64, as long as
  * they have fewer keys than two full ones, so that requests rarely wait for an answer.
  * </ul>
  * Delaying renewals does not reduce their number. Urgent requests therefore ignore the
- * reduced size, and messages that are full of them do not count for a distant master.
+ * reduced size, and messages that are full of them do not count for a distant master. All
+ * times are in nanoseconds, by the {@link AwakeClock}.
  */
 final class CongestionControl {
 
@@ -55,7 +57,10 @@ final class CongestionControl {
 	/** The timely answers since the size was last changed. */
 	private int answers;
 
-	/** The usual round trip in nanoseconds, which a lasting queue raises; at first 0. */
+	/** When the size was last halved. */
+	private long halvedAt;
+
+	/** The usual round trip, which a lasting queue raises; at first 0. */
 	private long latency;
 
 	/** Unlike the latency, this reveals a lasting queue. */
@@ -92,18 +97,20 @@ final class CongestionControl {
 	/**
 	 * Record an answer.
 	 * @param keys the number of keys in the message
-	 * @param roundTrip the time since the message was sent, in nanoseconds
-	 * @param processing the time since the master could work on it, in nanoseconds
+	 * @param sent when the message was sent
+	 * @param started when the master could begin to work on it
 	 */
-	void answered(int keys, long roundTrip, long processing) {
+	void answered(int keys, long sent, long started, long now) {
+		long roundTrip = now - sent;
 		this.fastestRoundTrip = Math.min(this.fastestRoundTrip, roundTrip);
 		long former = (this.latency != 0) ? this.latency : roundTrip;
 		this.latency = Math.min(roundTrip, former + (roundTrip - former) / SMOOTHING_DIVISOR);
+		long beyondUsual = now - started - this.latency;
 		// the delay of a short message is jitter, against which a smaller size is useless
-		boolean fullAndSlow = keys >= this.nonUrgentKeyLimit && processing - this.latency > this.nodeTimeout / 2;
+		boolean fullAndSlow = keys >= this.nonUrgentKeyLimit && beyondUsual > this.nodeTimeout / 2;
 		// other processes wait behind all unanswered messages, and would time out
 		if (fullAndSlow || roundTrip > this.nodeTimeout) {
-			slowDown();
+			late(sent, now);
 			return;
 		}
 		this.answers++;
@@ -115,11 +122,15 @@ final class CongestionControl {
 	}
 
 	/**
-	 * Halve the size of the next messages.
+	 * Record a late message. One that was sent before the size was last halved has met
+	 * the same delay, and changes nothing.
 	 */
-	void slowDown() {
-		this.nonUrgentKeyLimit = Math.max(1, this.nonUrgentKeyLimit / 2);
-		this.answers = 0;
+	void late(long sent, long now) {
+		if (sent >= this.halvedAt) {
+			this.nonUrgentKeyLimit = Math.max(1, this.nonUrgentKeyLimit / 2);
+			this.halvedAt = now;
+			this.answers = 0;
+		}
 	}
 
 }

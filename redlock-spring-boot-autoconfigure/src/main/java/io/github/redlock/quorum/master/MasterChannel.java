@@ -218,7 +218,7 @@ final class MasterChannel {
 		}
 		long now = this.awakeClock.at(this.clocks.nanoTime());
 		if (message.answered) {
-			this.congestion.answered(message.keys, now - message.awakeAtSending, now - message.timeoutStart);
+			this.congestion.answered(message.keys, message.awakeAtSending, message.timeoutStart, now);
 		}
 		boolean first = (this.unanswered.peek() == message);
 		this.unanswered.remove(message);
@@ -244,11 +244,9 @@ final class MasterChannel {
 	// fails only what the previous check found overdue: replies were read in between
 	private void check() {
 		this.checkScheduled = false;
-		if (timeLeftAtLastCheck() <= 0) {
-			this.congestion.slowDown();
-		}
 		while (timeLeftAtLastCheck() <= 0) {
 			Message late = this.unanswered.remove();
+			this.congestion.late(late.awakeAtSending, this.awakeClock.atLastTick());
 			this.overdue.add(new Overdue(late.sent, this.clocks.nanoTime()));
 			this.listener.missed();
 			late.timeOut();

@@ -33,13 +33,22 @@ class CongestionControlTests {
 
 	@Test
 	void halvesMessagesIfOtherProcessesWouldTimeOutBehindThem() {
-		this.control.answered(FULL, millis(60), millis(30));
+		this.control.answered(FULL, 0, millis(30), millis(60));
 		assertThat(this.control.nonUrgentKeyLimit()).isEqualTo(FULL / 2);
 	}
 
 	@Test
+	void halvesMessagesAgainOnlyIfShorterOnesAreLateToo() {
+		this.control.late(0, millis(50));
+		this.control.late(millis(49), millis(99));
+		assertThat(this.control.nonUrgentKeyLimit()).isEqualTo(FULL / 2);
+		this.control.late(millis(50), millis(100));
+		assertThat(this.control.nonUrgentKeyLimit()).isEqualTo(FULL / 4);
+	}
+
+	@Test
 	void keepsTheSizeForADistantMasterThatAnswersInTime() {
-		this.control.answered(FULL, millis(45), millis(45));
+		this.control.answered(FULL, 0, 0, millis(45));
 		assertThat(this.control.nonUrgentKeyLimit()).isEqualTo(FULL);
 	}
 

@@ -205,6 +205,30 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 	}
 
 	@Test
+	void oneStallOfADistantMasterHalvesItsMessagesOnce() {
+		send("distant");
+		pass(30);
+		answer();
+		for (int i = 0; i < 10; i++) {
+			send("in flight");
+		}
+		pass(40);
+		answer();
+		pass(15);
+		while (!this.unanswered.isEmpty()) {
+			answer();
+		}
+		int before = this.messages.size();
+		this.loop.execute(() -> {
+			for (int i = 0; i < 64; i++) {
+				send("together");
+			}
+		});
+		assertThat(this.missed).isZero();
+		assertThat(this.messages.get(before)).hasSize(32);
+	}
+
+	@Test
 	void renewalsOvertakeABacklogOfReleasesAndKeepTheWindowOfADistantMaster() {
 		send("distant");
 		pass(40);
