@@ -81,7 +81,7 @@ final class ClockComparison {
 		if (tooEarly || answered.size() < this.quorum.majority()) {
 			return;
 		}
-		MicrosRange suspension = suspension(clocks);
+		MicrosRange suspension = suspension(withoutErraticMinority(clocks));
 		boolean majorityAgrees = clocks.stream()
 			.filter((clock) -> clock.isExplainedBy(suspension))
 			.count() >= this.quorum.majority();
@@ -131,11 +131,16 @@ final class ClockComparison {
 		return reply instanceof Unknown unknown && unknown.condition() == Condition.HUNG;
 	}
 
+	// only suspensions of this machine make a majority of the clocks look erratic
+	private List<ObservedClock> withoutErraticMinority(List<ObservedClock> clocks) {
+		List<ObservedClock> steady = clocks.stream().filter((clock) -> !clock.isErratic()).toList();
+		return (clocks.size() - steady.size() < this.quorum.majority()) ? steady : clocks;
+	}
+
 	/**
 	 * Return for how long the monotonic clock stood still: the shift that most clocks
 	 * have in common, as in Marzullo's algorithm. The wall clock of this process only
 	 * breaks a tie between the masters.
-	 * @param clocks the clocks of the masters that have answered
 	 * @return the bounds of the time, usually zero
 	 */
 	private MicrosRange suspension(List<ObservedClock> clocks) {

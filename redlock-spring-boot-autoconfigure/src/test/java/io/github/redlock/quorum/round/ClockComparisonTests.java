@@ -131,18 +131,66 @@ class ClockComparisonTests implements Clocks {
 		}
 	}
 
+	/**
+	 * Otherwise, the step would pass for a suspension, and the clock of the absent master
+	 * would later seem to have been set.
+	 */
+	@ParameterizedTest
+	@ValueSource(ints = { -15, 15 })
+	void erraticClockDoesNotOutvoteTheClockOfThisProcess(int stepMillis) {
+		makeClockErratic(0);
+		advanceFirstClock(stepMillis);
+		compareWithSlowReplies(40, 0, 1);
+		assertThat(quarantined()).isEmpty();
+		ask(2);
+		assertThat(this.quorum.masters().get(2).votingRight().clock().hasStepped()).isFalse();
+		assertThat(compare(0, 1, 2)).containsExactly(0);
+	}
+
+	@Test
+	void majorityOfErraticClocksOutvotesTheClockOfThisProcess() {
+		this.others = Condition.UNREACHABLE;
+		Moment before = this.quorum.clocks().now();
+		for (int i = 0; i < 20; i++) {
+			pauseVirtualMachine(1);
+			ask(0, 1);
+		}
+		assertThat(compare(0, 1)).isEmpty();
+		assertThat(before.until(this.quorum.clocks().now())).isGreaterThan(Duration.ofSeconds(19));
+	}
+
+	@Test
+	void lateRepliesDoNotExcuseAStepThatEndsLeasesEarly() {
+		advanceFirstClock(200);
+		compareWithSlowReplies(600, 0, 1, 2);
+		assertThat(compare(0, 1, 2)).containsExactly(0);
+	}
+
+	private void advanceFirstClock(int millis) {
+		this.masters.get(0).millisAhead += millis;
+		ask(0);
+	}
+
 	private List<Integer> compareFromAfar() {
-		List<RecordingMaster> far = this.masters.subList(1, 3);
-		Moment asked = this.comparison.begin();
-		far.forEach((master) -> master.acquired = new CompletableFuture<>());
-		ask(0, 1, 2);
-		pass(20);
-		long time = readMicros();
-		pass(20);
-		far.forEach((master) -> master.answeredAt = time);
-		far.forEach((master) -> master.acquired.complete(new Granted(1)));
-		compare(asked, 0, 1, 2);
+		compareWithSlowReplies(40, 0, 1, 2);
 		return quarantined();
+	}
+
+	// only the first master answers at once
+	private void compareWithSlowReplies(int roundTripMillis, int... answering) {
+		List<RecordingMaster> slow = IntStream.of(answering).skip(1).mapToObj(this.masters::get).toList();
+		Moment asked = this.comparison.begin();
+		slow.forEach((master) -> master.acquired = new CompletableFuture<>());
+		ask(answering);
+		pass(roundTripMillis / 2);
+		long time = readMicros();
+		pass(roundTripMillis / 2);
+		for (RecordingMaster master : slow) {
+			master.answeredAt = time;
+			master.acquired.complete(new Granted(1));
+			master.answeredAt = 0;
+		}
+		compare(asked, answering);
 	}
 
 	@Test
@@ -267,13 +315,7 @@ class ClockComparisonTests implements Clocks {
 
 	@Test
 	void waitsForAllRepliesAfterASuspensionEvenIfOneClockKeepsJumping() {
-		for (int i = 0; i < 20; i++) {
-			Moment asked = this.comparison.begin();
-			this.masters.get(2).millisAhead += 10_000;
-			ask(0, 1, 2);
-			compare(asked, 0, 1, 2);
-		}
-		assertThat(quarantined()).containsExactly(2);
+		makeClockErratic(2);
 		Moment asked = this.comparison.begin();
 		ask(0);
 		suspend(Duration.ofSeconds(600));
@@ -310,6 +352,16 @@ class ClockComparisonTests implements Clocks {
 		compare(asked, 0, 1, 2);
 		assertThat(compare(0, 1, 2)).isEmpty();
 		assertThat(asked.until(this.quorum.clocks().now())).isLessThan(Duration.ofSeconds(610));
+	}
+
+	private void makeClockErratic(int master) {
+		for (int i = 0; i < 20; i++) {
+			Moment asked = this.comparison.begin();
+			this.masters.get(master).millisAhead += 10_000;
+			ask(0, 1, 2);
+			compare(asked, 0, 1, 2);
+		}
+		assertThat(quarantined()).containsExactly(master);
 	}
 
 	private void pauseVirtualMachine(int seconds) {
