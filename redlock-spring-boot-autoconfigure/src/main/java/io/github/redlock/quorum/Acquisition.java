@@ -185,9 +185,7 @@ final class Acquisition implements CallerQueues.Caller {
 	private void awaitLimiter() {
 		boolean poll = this.round != null && this.retries.isPollAfter(this.round);
 		long since = poll ? this.quorum.clocks().nanoTime() : this.start;
-		this.waitingRound = this.quorum.limiter()
-			.begin(since, this::beginRound, Durations.max(timeLeft(), this.quorum.callTimeout()),
-					this::limiterTimedOut);
+		this.waitingRound = this.quorum.limiter().begin(since, this::beginRound, patience(), this::limiterTimedOut);
 	}
 
 	private void overtakePolls() {
@@ -199,7 +197,7 @@ final class Acquisition implements CallerQueues.Caller {
 	private void limiterTimedOut() {
 		Round last = this.round;
 		// a reservation or a split vote must not make a free lock look busy
-		if (last != null && (last.foundLockTaken() || !last.isLossTransient())) {
+		if (last != null && (last.foundLockTaken() || !last.verdict().join().isContended())) {
 			giveUp(last);
 		}
 		else {
@@ -223,7 +221,8 @@ final class Acquisition implements CallerQueues.Caller {
 			this.largestToken = Math.max(this.largestToken, this.round.replies().max(AcquireReply::token));
 		}
 		int tokens = (this.queuedLocally || successor() != null) ? Grant.MAX_BATCH_SIZE : 1;
-		this.round = Round.above(this.largestToken, this.quorum, newRequest(tokens), this.retries.splitTimeout());
+		this.round = Round.above(this.largestToken, this.quorum, newRequest(tokens),
+				this.retries.splitTimeout(patience()));
 		return this.round;
 	}
 
@@ -383,6 +382,11 @@ final class Acquisition implements CallerQueues.Caller {
 
 	private Duration timeLeft() {
 		return this.options.waitFor().minus(elapsed());
+	}
+
+	// even a caller without time left allows each step one call timeout
+	private Duration patience() {
+		return Durations.max(timeLeft(), this.quorum.callTimeout());
 	}
 
 	private Duration elapsed() {

@@ -239,12 +239,14 @@ public final class RetrySchedule {
 
 	/**
 	 * Return how long a round waits for slow masters that could decide a split vote. A
-	 * new round is usually faster. But a minority may keep an orphaned lock, so a caller
-	 * awaits all masters before it gives up, and after repeated split votes.
+	 * new round is usually faster. But a minority may keep an orphaned lock, so the last
+	 * retry awaits all masters.
+	 * @param longest the maximum
 	 */
-	public Duration splitTimeout() {
-		boolean awaitAll = this.extraRounds > 0 || this.backOffAttempts >= RETRIES_FOR_SPLIT_VOTE;
-		return awaitAll ? Durations.max(maxBackOff(), this.quorum.callTimeout()) : maxBackOff();
+	public Duration splitTimeout(Duration longest) {
+		boolean lastRetry = Math.max(this.backOffAttempts, this.extraRounds) >= RETRIES_FOR_SPLIT_VOTE;
+		Duration timeout = lastRetry ? Durations.max(maxBackOff(), this.quorum.callTimeout()) : maxBackOff();
+		return Durations.min(timeout, longest);
 	}
 
 	/**

@@ -266,7 +266,8 @@ public final class Round {
 	 * the queue and waits for further keys.
 	 */
 	public boolean foundLockTaken() {
-		return this.verdict.join() == Verdict.BUSY || this.replies.isReservedForBlockedProcess();
+		return this.verdict.join() == Verdict.BUSY || this.replies.isHeldOnMajority()
+				|| this.replies.isReservedForBlockedProcess();
 	}
 
 	/**

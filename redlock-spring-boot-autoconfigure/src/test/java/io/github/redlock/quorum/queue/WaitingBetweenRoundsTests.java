@@ -85,6 +85,12 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	@Test
+	void waitsForASlowMasterNoLongerThanTheCallerAllows() {
+		assertThat(begun().splitTimeout(LONG)).isEqualTo(Duration.ofMillis(5));
+		assertThat(begun().splitTimeout(Duration.ofMillis(2))).isEqualTo(Duration.ofMillis(2));
+	}
+
+	@Test
 	void asksSoonIfOtherMastersDoNotAnnounceTheRelease() {
 		RetrySchedule waiting = refused();
 		announce(1, 0);
