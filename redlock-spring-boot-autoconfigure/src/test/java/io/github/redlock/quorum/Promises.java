@@ -186,7 +186,10 @@ final class Promises {
 	 * @param processes the number of processes
 	 */
 	void requireWatched(SimulatedMaster master, int processes) {
-		require(!master.isClockAlwaysSet() || !master.isMember(), "a master with an erratic clock still votes (S1)");
+		// a step can end the quarantine of a new master, until a process reports that
+		// step
+		require(!master.isClockAlwaysSet() || master.memberFor() < 1000 * MILLIS,
+				"a master with an erratic clock still votes (S1)");
 		long polls = master.inspections() * 1000 * MILLIS / this.world.now() / processes;
 		require(polls <= MAX_POLLS_PER_SECOND, "each process has polled a master " + polls + " times a second (L5)");
 	}

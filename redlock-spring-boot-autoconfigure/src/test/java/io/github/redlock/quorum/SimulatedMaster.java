@@ -129,6 +129,9 @@ final class SimulatedMaster {
 	/** The probability that the clock is set before a command. */
 	private double stepChance;
 
+	/** The true time of the last command before which this master did not vote. */
+	private long lastWithoutVote;
+
 	private int inspections;
 
 	private boolean down;
@@ -233,6 +236,14 @@ final class SimulatedMaster {
 
 	boolean isMember() {
 		return this.member != null && this.member == this.run;
+	}
+
+	/**
+	 * Return for how long this master has been voting without a quarantine.
+	 * @return nanoseconds, zero if it does not vote
+	 */
+	long memberFor() {
+		return isMember() ? this.world.now() - this.lastWithoutVote : 0;
 	}
 
 	// faults
@@ -346,6 +357,7 @@ final class SimulatedMaster {
 	 * @param command the command
 	 */
 	void execute(Object connection, Runnable command) {
+		this.lastWithoutVote = isMember() ? this.lastWithoutVote : this.world.now();
 		stepIfErratic();
 		if (this.hung) {
 			this.whenResumed.computeIfAbsent(connection, (absent) -> new ArrayList<>()).add(command);
