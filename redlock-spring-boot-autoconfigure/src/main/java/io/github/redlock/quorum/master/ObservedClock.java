@@ -71,6 +71,9 @@ public final class ObservedClock {
 	/** Whether it has not been accepted since its first reply. */
 	private boolean unchecked;
 
+	/** When it last missed the comparison after a suspension, by the monotonic clock. */
+	private @Nullable Long advancedAt;
+
 	/** When the last answered request was sent, by the monotonic clock in us. */
 	private @Nullable Long lastSent;
 
@@ -93,6 +96,11 @@ public final class ObservedClock {
 	 * @param time the time in the reply, in microseconds since the epoch
 	 */
 	public void replied(long sent, long received, long time) {
+		boolean askedBeforeAdvance = this.advancedAt != null && sent - this.advancedAt < 0;
+		if (askedBeforeAdvance && time - micros(sent) < this.offset.min()) {
+			// the time is from before the suspension, not a step back
+			return;
+		}
 		if (received - this.detected > CALM_NANOS) {
 			this.recentSteps = 0;
 		}
@@ -245,15 +253,23 @@ public final class ObservedClock {
 	}
 
 	/**
-	 * Increase the expected offset, because the monotonic clock has stood still after the
-	 * last reply.
+	 * Expect a larger offset, because the monotonic clock has stood still and this clock
+	 * could not be compared. Its steps so far may be a part of that suspension.
 	 * @param suspension for how long it stood still
+	 * @param now the monotonic clock
 	 */
-	public void advance(MicrosRange suspension) {
+	public void advance(MicrosRange suspension, long now) {
+		this.advancedAt = now;
 		MicrosRange shift = withDrift(suspension);
-		this.offset = this.offset.plus(shift);
-		this.observed = this.observed.plus(shift);
 		this.accepted = this.accepted.plus(shift);
+		if (hasStepped()) {
+			// the next reply shows the rest as a further step
+			this.distance -= shift.magnitude();
+		}
+		else {
+			this.offset = this.offset.plus(shift);
+			this.observed = this.observed.plus(shift);
+		}
 	}
 
 	/**

@@ -18,6 +18,7 @@ package io.github.redlock.quorum.round;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.github.redlock.quorum.master.AcquireReply;
@@ -45,9 +46,12 @@ final class ClockComparison {
 	/** The time that this process has counted, mostly by its wall clock. */
 	private final ObservedClock own = new ObservedClock();
 
+	/** When the last suspension was found, by the monotonic clock. */
+	private long lastSuspension;
+
 	ClockComparison(Quorum quorum) {
 		this.quorum = quorum;
-		readOwn();
+		this.lastSuspension = readOwn().nanos();
 	}
 
 	/**
@@ -71,38 +75,54 @@ final class ClockComparison {
 	 * @param asked when they were asked
 	 */
 	void compare(Replies replies, Moment asked) {
-		readOwn();
+		Moment now = readOwn();
 		List<Master> answered = replies.masters(AcquireReply::showsState);
 		List<ObservedClock> clocks = answered.stream().map((master) -> master.votingRight().clock()).toList();
-		// other replies may be from before the machine was suspended; the reply that
-		// showed the step has made MasterWatch ask all masters again
-		boolean tooEarly = this.own.hasSteppedSince(asked.nanos())
-				|| clocks.stream().anyMatch((clock) -> clock.suggestsSuspensionSince(asked.nanos()));
-		if (tooEarly || answered.size() < this.quorum.majority()) {
+		if (answered.size() < this.quorum.majority() || isSuspensionPossibleSince(asked, clocks)) {
 			return;
 		}
-		MicrosRange suspension = suspension(withoutErraticMinority(clocks));
-		boolean majorityAgrees = clocks.stream()
-			.filter((clock) -> clock.isExplainedBy(suspension))
-			.count() >= this.quorum.majority();
-		if (!majorityAgrees && replies.count(ClockComparison::mayStillReply) > 0) {
+		MicrosRange suspension = suspension(clocks);
+		boolean majorityAgrees = isMajority(clocks, (clock) -> clock.isExplainedBy(suspension));
+		boolean conclusive = isProven(suspension, clocks) || replies.count(ClockComparison::mayStillReply) == 0;
+		if (majorityAgrees || conclusive) {
+			ageLeases(suspension);
+		}
+		if (!conclusive) {
 			return;
 		}
-		ageLeases(suspension);
 		// without all answers, only a majority is believed: this process may run on the
 		// machine of the master whose clock was set
 		boolean believed = majorityAgrees || answered.size() == this.quorum.size();
 		accept(answered, believed ? suspension : MicrosRange.ZERO);
 		this.own.accept();
+		if (!suspension.equals(MicrosRange.ZERO)) {
+			this.lastSuspension = now.nanos();
+		}
+	}
+
+	// then some replies may be from before it; each step makes MasterWatch ask again
+	private boolean isSuspensionPossibleSince(Moment asked, List<ObservedClock> clocks) {
+		return this.lastSuspension - asked.nanos() > 0 || this.own.hasSteppedSince(asked.nanos())
+				|| clocks.stream().anyMatch((clock) -> clock.suggestsSuspensionSince(asked.nanos()));
+	}
+
+	// a slow reply is compatible with a short suspension, but no evidence of it
+	private boolean isProven(MicrosRange suspension, List<ObservedClock> clocks) {
+		return isMajority(clocks, (clock) -> clock.isExplainedBy(suspension)
+				&& (suspension.equals(MicrosRange.ZERO) || !clock.shift().contains(0)));
+	}
+
+	private boolean isMajority(List<ObservedClock> clocks, Predicate<ObservedClock> condition) {
+		return clocks.stream().filter(condition).count() >= this.quorum.majority();
 	}
 
 	/**
 	 * Let the leases of this process expire earlier if its wall clock has missed a part
-	 * of the suspension. This is safe even if there was none, and the clocks of the
-	 * masters were set.
+	 * of the suspension. Its upper bound counts. This is safe even if there was none, and
+	 * the clocks of the masters were set.
 	 */
 	private void ageLeases(MicrosRange suspension) {
-		long uncounted = suspension.middle() - this.own.shift().middle();
+		long uncounted = suspension.max() - this.own.shift().max();
 		if (uncounted > ACCURACY_MICROS) {
 			this.quorum.clocks().advance(uncounted);
 			readOwn();
@@ -121,8 +141,8 @@ final class ClockComparison {
 			else if (answered.contains(master)) {
 				master.votingRight().quarantineForClock(clock.stepBeyond(suspension));
 			}
-			else if (!clock.hasStepped()) {
-				clock.advance(suspension);
+			else if (!suspension.equals(MicrosRange.ZERO)) {
+				clock.advance(suspension, this.quorum.clocks().nanoTime());
 			}
 		}
 	}
@@ -131,16 +151,11 @@ final class ClockComparison {
 		return reply instanceof Unknown unknown && unknown.condition() == Condition.HUNG;
 	}
 
-	// only suspensions of this machine make a majority of the clocks look erratic
-	private List<ObservedClock> withoutErraticMinority(List<ObservedClock> clocks) {
-		List<ObservedClock> steady = clocks.stream().filter((clock) -> !clock.isErratic()).toList();
-		return (clocks.size() - steady.size() < this.quorum.majority()) ? steady : clocks;
-	}
-
 	/**
 	 * Return for how long the monotonic clock stood still: the shift that most clocks
 	 * have in common, as in Marzullo's algorithm. The wall clock of this process only
 	 * breaks a tie between the masters.
+	 * @param clocks the clocks of the masters that have answered
 	 * @return the bounds of the time, usually zero
 	 */
 	private MicrosRange suspension(List<ObservedClock> clocks) {
@@ -148,7 +163,9 @@ final class ClockComparison {
 		long common = Stream.concat(shifts.stream(), Stream.of(this.own.shift()))
 			.map(MicrosRange::min)
 			.reduce(0L, (best, next) -> (votes(shifts, next) > votes(shifts, best)) ? next : best);
-		return (common == 0) ? MicrosRange.ZERO
+		// slow replies do not disprove a step that all clocks have shown before
+		return (common == 0 && clocks.stream().anyMatch((clock) -> clock.isExplainedBy(MicrosRange.ZERO)))
+				? MicrosRange.ZERO
 				: shifts.stream().filter((shift) -> shift.contains(common)).reduce(MicrosRange::clampTo).orElseThrow();
 	}
 

@@ -17,6 +17,7 @@
 package io.github.redlock.quorum.round;
 
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -131,32 +132,59 @@ class ClockComparisonTests implements Clocks {
 		}
 	}
 
-	/**
-	 * Otherwise, the step would pass for a suspension, and the clock of the absent master
-	 * would later seem to have been set.
-	 */
 	@ParameterizedTest
 	@ValueSource(ints = { -15, 15 })
-	void erraticClockDoesNotOutvoteTheClockOfThisProcess(int stepMillis) {
-		makeClockErratic(0);
+	void waitsForAnAbsentMasterIfASlowReplyCannotDisproveAStep(int stepMillis) {
 		advanceFirstClock(stepMillis);
 		compareWithSlowReplies(40, 0, 1);
-		assertThat(quarantined()).isEmpty();
-		ask(2);
-		assertThat(this.quorum.masters().get(2).votingRight().clock().hasStepped()).isFalse();
+		assertThat(this.quorum.masters().get(0).votingRight().clock().hasStepped()).isTrue();
 		assertThat(compare(0, 1, 2)).containsExactly(0);
 	}
 
 	@Test
-	void majorityOfErraticClocksOutvotesTheClockOfThisProcess() {
-		this.others = Condition.UNREACHABLE;
-		Moment before = this.quorum.clocks().now();
-		for (int i = 0; i < 20; i++) {
-			pauseVirtualMachine(1);
-			ask(0, 1);
-		}
-		assertThat(compare(0, 1)).isEmpty();
-		assertThat(before.until(this.quorum.clocks().now())).isGreaterThan(Duration.ofSeconds(19));
+	void quarantinesNoMasterIfAllRepliesAreReadLateAfterAShortPause() {
+		suspend(Duration.ofMillis(30));
+		this.millisBehind = 30;
+		ask(0, 1, 2);
+		compareLate(45);
+		assertThat(compare(0, 1, 2)).isEmpty();
+	}
+
+	private void compareLate(int millis) {
+		Moment asked = this.comparison.begin();
+		Runnable deliver = askWithDelay(0, 0, 1, 2);
+		pass(millis);
+		deliver.run();
+		compare(asked, 0, 1, 2);
+	}
+
+	@Test
+	void doesNotBlameAnAbsentMasterThatHasShownOneOfTwoSuspensions() {
+		suspend(Duration.ofSeconds(1));
+		ask(1);
+		suspend(Duration.ofSeconds(2));
+		assertThat(compare(0, 2)).isEmpty();
+		assertThat(compare(0, 1, 2)).isEmpty();
+	}
+
+	@Test
+	void quarantinesAnAbsentMasterWhoseClockWasSetBeforeASuspension() {
+		this.masters.get(1).millisAhead = 1_000;
+		ask(1);
+		suspend(Duration.ofSeconds(2));
+		assertThat(compare(0, 2)).isEmpty();
+		assertThat(compare(0, 1, 2)).containsExactly(1);
+	}
+
+	@Test
+	void doesNotBlameAMasterWhoseReplyArrivesAfterASuspensionWasFound() {
+		Moment asked = this.comparison.begin();
+		Runnable deliver = askWithDelay(0, 1);
+		suspend(Duration.ofSeconds(1));
+		assertThat(compare(0, 2)).isEmpty();
+		deliver.run();
+		compare(asked, 0, 1, 2);
+		assertThat(compare(0, 1, 2)).isEmpty();
 	}
 
 	@Test
@@ -178,19 +206,30 @@ class ClockComparisonTests implements Clocks {
 
 	// only the first master answers at once
 	private void compareWithSlowReplies(int roundTripMillis, int... answering) {
-		List<RecordingMaster> slow = IntStream.of(answering).skip(1).mapToObj(this.masters::get).toList();
 		Moment asked = this.comparison.begin();
-		slow.forEach((master) -> master.acquired = new CompletableFuture<>());
-		ask(answering);
+		ask(answering[0]);
+		Runnable deliver = askWithDelay(roundTripMillis / 2, Arrays.copyOfRange(answering, 1, answering.length));
 		pass(roundTripMillis / 2);
+		deliver.run();
+		compare(asked, answering);
+	}
+
+	/**
+	 * Ask masters, whose replies are not read yet.
+	 * @param millis how long the requests take to arrive
+	 * @return delivers the replies
+	 */
+	private Runnable askWithDelay(int millis, int... indexes) {
+		List<RecordingMaster> asked = IntStream.of(indexes).mapToObj(this.masters::get).toList();
+		asked.forEach((master) -> master.acquired = new CompletableFuture<>());
+		ask(indexes);
+		pass(millis);
 		long time = readMicros();
-		pass(roundTripMillis / 2);
-		for (RecordingMaster master : slow) {
+		return () -> asked.forEach((master) -> {
 			master.answeredAt = time;
 			master.acquired.complete(new Granted(1));
 			master.answeredAt = 0;
-		}
-		compare(asked, answering);
+		});
 	}
 
 	@Test
@@ -208,8 +247,33 @@ class ClockComparisonTests implements Clocks {
 		suspend(Duration.ofSeconds(600));
 		this.secondsAhead = -600;
 		assertThat(compare(0, 1, 2)).isEmpty();
-		assertThat(before.until(this.quorum.clocks().now())).isBetween(Duration.ofSeconds(599),
-				Duration.ofSeconds(601));
+		// the clocks of the masters may be half a percent slow
+		assertThat(before.until(this.quorum.clocks().now())).isBetween(Duration.ofSeconds(600),
+				Duration.ofSeconds(604));
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 400, 1200 })
+	void countsTheWholePauseEvenIfAllRepliesAreReadLate(int lateMillis) {
+		Moment before = this.quorum.clocks().now();
+		pauseVirtualMachine(1);
+		ask(0, 1, 2);
+		compareLate(lateMillis);
+		assertThat(before.until(this.quorum.clocks().now())).isGreaterThan(Duration.ofMillis(990 + lateMillis));
+	}
+
+	@Test
+	void countsAPauseWhileItWaitsForAnAbsentMaster() {
+		Moment before = this.quorum.clocks().now();
+		pauseVirtualMachine(1);
+		ask(0);
+		Moment asked = this.comparison.begin();
+		ask(0);
+		Runnable deliver = askWithDelay(0, 1);
+		pass(1200);
+		deliver.run();
+		compare(asked, 0, 1);
+		assertThat(before.until(this.quorum.clocks().now())).isGreaterThan(Duration.ofMillis(990 + 1200));
 	}
 
 	@Test
@@ -315,7 +379,13 @@ class ClockComparisonTests implements Clocks {
 
 	@Test
 	void waitsForAllRepliesAfterASuspensionEvenIfOneClockKeepsJumping() {
-		makeClockErratic(2);
+		for (int i = 0; i < 20; i++) {
+			Moment asked = this.comparison.begin();
+			this.masters.get(2).millisAhead += 10_000;
+			ask(0, 1, 2);
+			compare(asked, 0, 1, 2);
+		}
+		assertThat(quarantined()).containsExactly(2);
 		Moment asked = this.comparison.begin();
 		ask(0);
 		suspend(Duration.ofSeconds(600));
@@ -352,16 +422,6 @@ class ClockComparisonTests implements Clocks {
 		compare(asked, 0, 1, 2);
 		assertThat(compare(0, 1, 2)).isEmpty();
 		assertThat(asked.until(this.quorum.clocks().now())).isLessThan(Duration.ofSeconds(610));
-	}
-
-	private void makeClockErratic(int master) {
-		for (int i = 0; i < 20; i++) {
-			Moment asked = this.comparison.begin();
-			this.masters.get(master).millisAhead += 10_000;
-			ask(0, 1, 2);
-			compare(asked, 0, 1, 2);
-		}
-		assertThat(quarantined()).containsExactly(master);
 	}
 
 	private void pauseVirtualMachine(int seconds) {
