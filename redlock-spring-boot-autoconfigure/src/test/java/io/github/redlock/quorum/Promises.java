@@ -106,6 +106,8 @@ final class Promises {
 
 	private int refusals;
 
+	private boolean falseAlarm;
+
 	/**
 	 * Start checking.
 	 * @param setting the setting
@@ -142,8 +144,15 @@ final class Promises {
 		}
 	}
 
+	/**
+	 * Record that a master was put into quarantine for a clock that was never set.
+	 */
+	void falseAlarm() {
+		this.falseAlarm = true;
+	}
+
 	Grants grants() {
-		return new Grants(this.leases, this.rounds.size(), this.refusals, this.world.trace());
+		return new Grants(this.leases, this.rounds.size(), this.refusals, this.falseAlarm ? 1 : 0, this.world.trace());
 	}
 
 	private boolean hasFastMasters() {
@@ -401,15 +410,16 @@ final class Promises {
 	 * @param rounds the number of successful rounds; the other leases were handed over
 	 * within a process
 	 * @param refusals the number of failed or cancelled acquisitions
+	 * @param falseAlarms the number of schedules in which a correct clock was blamed
 	 * @param trace a hash of the times of all events
 	 */
-	record Grants(long leases, long rounds, long refusals, long trace) {
+	record Grants(long leases, long rounds, long refusals, long falseAlarms, long trace) {
 
-		static final Grants NONE = new Grants(0, 0, 0, 0);
+		static final Grants NONE = new Grants(0, 0, 0, 0, 0);
 
 		Grants plus(Grants more) {
 			return new Grants(this.leases + more.leases, this.rounds + more.rounds, this.refusals + more.refusals,
-					this.trace + more.trace);
+					this.falseAlarms + more.falseAlarms, this.trace + more.trace);
 		}
 
 	}

@@ -123,6 +123,8 @@ final class SimulatedMaster {
 	/** The sum of all clock steps. */
 	private long setMicros;
 
+	private boolean clockEverSet;
+
 	/** Whether the clock was set, and no process has detected it yet. */
 	private boolean clockStepUndetected;
 
@@ -306,6 +308,7 @@ final class SimulatedMaster {
 	void setClock(long micros) {
 		this.table.removeExpired();
 		this.setMicros += micros;
+		this.clockEverSet = true;
 		this.clockStepUndetected = true;
 		if (Math.abs(micros) < LARGEST_UNDETECTED_STEP) {
 			long set = this.setMicros;
@@ -623,6 +626,9 @@ final class SimulatedMaster {
 	}
 
 	boolean quarantine(Duration step, long time) {
+		if (!this.clockEverSet) {
+			this.promises.falseAlarm();
+		}
 		this.clockStepUndetected = false;
 		if (this.bug == PlantedBug.CLOCK_STEP_NOT_SHARED) {
 			return true;

@@ -75,6 +75,8 @@ class SimulationTests {
 	void keepsThePromises() {
 		Promises.Grants grants = run(Setting.USUAL);
 		assertThat(grants.leases()).isGreaterThan(SCHEDULES);
+		// suspensions of a process and lost replies can make a correct clock look wrong
+		assertThat(grants.falseAlarms()).isLessThanOrEqualTo(1 + SCHEDULES / 10);
 	}
 
 	@Test
@@ -185,8 +187,9 @@ class SimulationTests {
 			.reduce(Promises.Grants.NONE, Promises.Grants::plus);
 		assertThat(taskFailures).isEmpty();
 		System.out.printf(
-				"simulation: %s, seeds %d to %d: %d leases in %d rounds, %d failed acquisitions, no violation, trace %x%n",
-				setting, FIRST_SEED, end - 1, grants.leases(), grants.rounds(), grants.refusals(), grants.trace());
+				"simulation: %s, seeds %d to %d: %d leases in %d rounds, %d failed acquisitions, %d false alarms, no violation, trace %x%n",
+				setting, FIRST_SEED, end - 1, grants.leases(), grants.rounds(), grants.refusals(), grants.falseAlarms(),
+				grants.trace());
 		return grants;
 	}
 
