@@ -39,8 +39,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One caller, from its request until it leaves the {@link CallerQueues}. Once it is the
- * first there, it runs round after round until one is won or the wait time has elapsed.
- * When its {@link RetrySchedule} finds a round due, {@code awaitLimiter} waits for the
+ * first there, it runs round after round until one is won or it gives up. After the wait
+ * time, it only continues briefly, if the lock may be free. When its
+ * {@link RetrySchedule} finds a round due, {@code awaitLimiter} waits for the
  * {@code RoundLimiter}, {@code beginRound} asks the masters, and {@code roundDecided}
  * ends the acquisition or schedules the next round. Only the first caller asks, so a
  * process has one ticket for a key.

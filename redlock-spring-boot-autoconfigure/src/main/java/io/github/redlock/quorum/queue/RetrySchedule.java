@@ -57,8 +57,9 @@ public final class RetrySchedule {
 	private static final int RETRIES_FOR_SPLIT_VOTE = 4;
 
 	/**
-	 * How many call timeouts it may take to evict crashed processes. Their reservations
-	 * add up to two, and each eviction needs a round.
+	 * How many call timeouts it may take to evict crashed processes. Each eviction halves
+	 * the next reservation, so these last two call timeouts in total. The rest is for the
+	 * rounds.
 	 */
 	private static final int TIMEOUTS_FOR_EVICTIONS = 4;
 
@@ -135,9 +136,9 @@ public final class RetrySchedule {
 	}
 
 	/**
-	 * Schedule the first round after this process has released the lock. It would only
-	 * delay the waiting processes, so this one joins their queue, and waits until it is
-	 * next. The replies of the masters count as announcements.
+	 * Schedule the first round after this process has released the lock. Asking at once
+	 * would only delay the waiting processes, so this process joins their queue, and
+	 * waits until it is next. The replies of the masters count as announcements.
 	 * @param release completes when the masters have confirmed the release
 	 * @param longest the maximum pause before the round
 	 */

@@ -100,7 +100,7 @@ final class ClockComparison {
 		}
 	}
 
-	// then some replies may be from before it; each step makes MasterWatch ask again
+	// replies from before a suspension would mislead; MasterWatch asks again after a step
 	private boolean isSuspensionPossibleSince(Moment asked, List<ObservedClock> clocks) {
 		return this.lastSuspension - asked.nanos() > 0 || this.own.hasSteppedSince(asked.nanos())
 				|| clocks.stream().anyMatch((clock) -> clock.suggestsSuspensionSince(asked.nanos()));
@@ -118,8 +118,8 @@ final class ClockComparison {
 
 	/**
 	 * Let the leases of this process expire earlier if its wall clock has missed a part
-	 * of the suspension. Its upper bound counts. This is safe even if there was none, and
-	 * the clocks of the masters were set.
+	 * of the suspension. The longest possible one is assumed. That is safe even if this
+	 * process was not suspended, and the clocks of the masters were set instead.
 	 */
 	private void ageLeases(MicrosRange suspension) {
 		long uncounted = suspension.max() - this.own.shift().max();
