@@ -195,8 +195,7 @@ final class Promises {
 	 * @param processes the number of processes
 	 */
 	void requireWatched(SimulatedMaster master, int processes) {
-		// a step can end the quarantine of a new master, until a process reports that
-		// step
+		// a step can end the quarantine of a new master, until a process reports it
 		require(!master.isClockAlwaysSet() || master.memberFor() < 1000 * MILLIS,
 				"a master with an erratic clock still votes (S1)");
 		long polls = master.inspections() * 1000 * MILLIS / this.world.now() / processes;

@@ -58,7 +58,7 @@ final class CongestionControl {
 	private int answers;
 
 	/** When the size was last halved. */
-	private long halvedAt;
+	private long halvedAt = Long.MIN_VALUE;
 
 	/** The usual round trip, which a lasting queue raises; at first 0. */
 	private long latency;

@@ -80,7 +80,7 @@ public final class ObservedClock {
 	/** The largest step since this clock was last accepted, in us. */
 	private long step;
 
-	/** The length of all these steps, in us. */
+	/** The length of all these steps, less the suspensions that it missed, in us. */
 	private long distance;
 
 	/** When the last of these steps was detected, by the monotonic clock in ns. */

@@ -47,6 +47,12 @@ class CongestionControlTests {
 	}
 
 	@Test
+	void halvesMessagesEvenIfTheMonotonicClockIsNegative() {
+		this.control.late(millis(-100), millis(-50));
+		assertThat(this.control.nonUrgentKeyLimit()).isEqualTo(FULL / 2);
+	}
+
+	@Test
 	void keepsTheSizeForADistantMasterThatAnswersInTime() {
 		this.control.answered(FULL, 0, 0, millis(45));
 		assertThat(this.control.nonUrgentKeyLimit()).isEqualTo(FULL);
