@@ -45,7 +45,7 @@ public final class Contender {
 
 	/**
 	 * Start a JVM.
-	 * @param library {@code redlock} or {@code redisson}
+	 * @param candidate a version of this library, or {@code redisson}
 	 * @param nodes the addresses of the masters
 	 * @param threads the number of threads
 	 * @param begin when they begin, in milliseconds since the epoch
@@ -53,12 +53,9 @@ public final class Contender {
 	 * @return the process
 	 * @throws IOException if it cannot be started
 	 */
-	static Process start(String library, String nodes, int threads, long begin, long length) throws IOException {
-		return new ProcessBuilder(System.getProperty("java.home") + "/bin/java", "-Xmx512m", "-cp",
-				System.getProperty("java.class.path"), Contender.class.getName(), library, nodes,
-				Integer.toString(threads), Long.toString(begin), Long.toString(length))
-			.redirectError(ProcessBuilder.Redirect.INHERIT)
-			.start();
+	static Process start(Candidate candidate, String nodes, int threads, long begin, long length) throws IOException {
+		return candidate.start("512m", Contender.class, nodes, Integer.toString(threads), Long.toString(begin),
+				Long.toString(length));
 	}
 
 	/**

@@ -29,19 +29,8 @@ final class Contestant implements AutoCloseable {
 
 	private final BufferedReader replies;
 
-	/**
-	 * Start the child JVM.
-	 * @param classPath determines the version of this library
-	 * @param library a library of {@link AcquireReleaseBenchmark}
-	 * @throws IOException if it cannot be started
-	 */
-	Contestant(String classPath, String library) throws IOException {
-		// Logback warns if it finds a configuration in the jars of both versions
-		String logging = "-Dlogback.configurationFile=" + Contestant.class.getResource("/logback.xml");
-		this.child = new ProcessBuilder(System.getProperty("java.home") + "/bin/java", "-Xmx1g", logging, "-cp",
-				classPath, ContestantApplication.class.getName(), library)
-			.redirectError(ProcessBuilder.Redirect.INHERIT)
-			.start();
+	Contestant(Candidate candidate) throws IOException {
+		this.child = candidate.start("1g", ContestantApplication.class);
 		this.replies = this.child.inputReader();
 	}
 

@@ -66,8 +66,8 @@ public final class FairnessBenchmark {
 		try (RedisMasters masters = RedisMasters.start(3); DelayingProxy proxy = new DelayingProxy()) {
 			List<Process> workers = new ArrayList<>();
 			for (int i = 0; i < JVMS; i++) {
-				workers.add(Contender.start("redlock", proxy.forward(masters.nodes(), distance(i)), threads, begin,
-						window));
+				workers.add(Contender.start(Candidate.CURRENT, proxy.forward(masters.nodes(), distance(i)), threads,
+						begin, window));
 			}
 			new FairnessBenchmark().print(workers);
 		}

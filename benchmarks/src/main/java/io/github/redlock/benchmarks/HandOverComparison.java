@@ -48,15 +48,41 @@ public final class HandOverComparison {
 	/**
 	 * Run the comparison and print it.
 	 * @param args how many seconds are measured, and then measured again, for each
-	 * library; 30 by default
+	 * library; 30 by default. If the {@code benchmarks.jar} of an earlier version and a
+	 * number of forks follow, that version is the baseline.
 	 * @throws Exception if it cannot be run
 	 */
 	public static void main(String[] args) throws Exception {
 		int seconds = (args.length > 0) ? Integer.parseInt(args[0]) : 30;
 		System.out.printf("%d threads in %d JVMs, one key, hold time 1 ms, the first %d s and the next %d s:%n",
 				JVMS * THREADS, JVMS, seconds, seconds);
-		List<Double> theirs = compare("redisson", seconds);
-		List<Double> ours = compare("redlock", seconds);
+		if (args.length > 1) {
+			compareVersions(Candidate.earlier(args[1]), Integer.parseInt(args[2]), seconds);
+		}
+		else {
+			compareWithRedisson(seconds);
+		}
+	}
+
+	private static void compareVersions(Candidate earlier, int forks, int seconds) throws Exception {
+		List<List<Double>> before = new ArrayList<>();
+		List<List<Double>> now = new ArrayList<>();
+		for (int fork = 0; fork < forks; fork++) {
+			before.add(measure(earlier, seconds));
+			now.add(measure(Candidate.CURRENT, seconds));
+		}
+		for (Window window : Window.values()) {
+			List<Double> ratios = IntStream.range(0, forks)
+				.mapToObj((fork) -> now.get(fork).get(window.ordinal()) / before.get(fork).get(window.ordinal()))
+				.toList();
+			System.out.printf("%-5s hand-overs a second: %.2f times those of the earlier version (%.2f to %.2f)%n",
+					window, Median.of(ratios), Collections.min(ratios), Collections.max(ratios));
+		}
+	}
+
+	private static void compareWithRedisson(int seconds) throws Exception {
+		List<Double> theirs = measure(Candidate.of("redisson"), seconds);
+		List<Double> ours = measure(Candidate.CURRENT, seconds);
 		double most = holdsOnly(seconds);
 		for (Window window : Window.values()) {
 			double their = theirs.get(window.ordinal());
@@ -75,7 +101,7 @@ public final class HandOverComparison {
 		return (double) holds / seconds;
 	}
 
-	private static List<Double> compare(String library, int seconds) throws Exception {
+	private static List<Double> measure(Candidate candidate, int seconds) throws Exception {
 		List<Hold> holds = new ArrayList<>();
 		List<Double> roundTrips = new ArrayList<>();
 		long begin = System.currentTimeMillis() + START.toMillis();
@@ -83,7 +109,7 @@ public final class HandOverComparison {
 		try (RedisMasters masters = RedisMasters.start(5)) {
 			List<Process> workers = new ArrayList<>();
 			for (int i = 0; i < JVMS; i++) {
-				workers.add(Contender.start(library, masters.nodes(), THREADS, begin, length));
+				workers.add(Contender.start(candidate, masters.nodes(), THREADS, begin, length));
 			}
 			for (Process worker : workers) {
 				Contender.read(worker, holds, roundTrips);
@@ -91,11 +117,11 @@ public final class HandOverComparison {
 		}
 		holds.sort(Comparator.comparingLong(Hold::start));
 		List<Double> perSecond = Stream.of(Window.values())
-			.map((window) -> print(library, window, holds.stream().filter((hold) -> hold.window() == window).toList(),
-					seconds))
+			.map((window) -> print(candidate.name(), window,
+					holds.stream().filter((hold) -> hold.window() == window).toList(), seconds))
 			.toList();
 		if (!roundTrips.isEmpty()) {
-			System.out.printf("      %-9s one round trip to acquire a free lock: %.2f ms%n", library,
+			System.out.printf("      %-9s one round trip to acquire a free lock: %.2f ms%n", candidate.name(),
 					Median.of(roundTrips));
 		}
 		return perSecond;

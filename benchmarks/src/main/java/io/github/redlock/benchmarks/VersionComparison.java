@@ -16,7 +16,6 @@
 
 package io.github.redlock.benchmarks;
 
-import java.io.File;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -84,10 +83,9 @@ public final class VersionComparison {
 	}
 
 	private static List<Result> compare(String earlierJar, String library, List<Integer> callers) throws Exception {
-		String classPath = System.getProperty("java.class.path");
-		try (Contestant now = new Contestant(classPath, "redlock");
-				Contestant earlier = new Contestant(earlierJar + File.pathSeparator + classPath, "redlock");
-				Contestant baseline = new Contestant(classPath, library)) {
+		try (Contestant now = new Contestant(Candidate.CURRENT);
+				Contestant earlier = new Contestant(Candidate.earlier(earlierJar));
+				Contestant baseline = new Contestant(Candidate.of(library))) {
 			List<Contestant> all = List.of(now, earlier, baseline);
 			for (int i = 0; i < WARM_UP_TURNS / callers.size(); i++) {
 				takeTurns(all, callers);
