@@ -244,14 +244,15 @@ final class MasterChannel {
 	// fails only what the previous check found overdue: replies were read in between
 	private void check() {
 		this.checkScheduled = false;
+		long now = this.clocks.nanoTime();
 		while (timeLeftAtLastCheck() <= 0) {
 			Message late = this.unanswered.remove();
-			this.congestion.late(late.awakeAtSending, this.awakeClock.atLastTick());
-			this.overdue.add(new Overdue(late.sent, this.clocks.nanoTime()));
+			this.congestion.late(late.awakeAtSending, this.awakeClock.at(now));
+			this.overdue.add(new Overdue(late.sent, now));
 			this.listener.missed();
 			late.timeOut();
 		}
-		this.awakeClock.tick(this.clocks.nanoTime());
+		this.awakeClock.tick(now);
 		scheduleCheck();
 		scheduleFlush();
 	}

@@ -229,6 +229,22 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 	}
 
 	@Test
+	void messagesThatWereSentBeforeATimeoutDoNotHalveTheSizeAgain() {
+		send("first");
+		pass(50);
+		this.millis += 1;
+		send("just before the timeout");
+		pass(70);
+		assertThat(this.missed).isEqualTo(2);
+		this.loop.execute(() -> {
+			for (int i = 0; i < 64; i++) {
+				send("together");
+			}
+		});
+		assertThat(this.messages.get(2)).hasSize(32);
+	}
+
+	@Test
 	void renewalsOvertakeABacklogOfReleasesAndKeepTheWindowOfADistantMaster() {
 		send("distant");
 		pass(40);
