@@ -38,7 +38,9 @@ import io.github.redlock.quorum.master.ErrorReplyException;
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.TimedReply;
+import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.QuorumSettings;
+import io.github.redlock.quorum.round.RoundLimiter;
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Timer;
@@ -70,6 +72,8 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	private final List<RedLockListener> listeners = new ArrayList<>();
 
 	private final List<QuorumLocks> processes = new ArrayList<>();
+
+	private final Map<QuorumLocks, RoundLimiter> limiters = new HashMap<>();
 
 	private long scheduled;
 
@@ -130,10 +134,25 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	QuorumLocks process(long seed) {
 		List<LockNode> masters = new ArrayList<>(this.fastMasters);
 		masters.add(node(this));
-		QuorumLocks process = new QuorumLocks(masters, SETTINGS, this, new EventLoop(Runnable::run, this::schedule),
-				new Random(seed), Runnable::run, this.listeners, QuorumObserver.NONE);
+		Quorum quorum = Quorum.of(masters, SETTINGS, this, new EventLoop(Runnable::run, this::schedule),
+				QuorumObserver.NONE);
+		QuorumLocks process = new QuorumLocks(quorum, masters.get(0).instanceName(), new Random(seed), Runnable::run,
+				this.listeners, QuorumObserver.NONE);
+		this.limiters.put(process, quorum.limiter());
 		this.processes.add(process);
 		return process;
+	}
+
+	/**
+	 * Overload a process, so that none of its further rounds can begin.
+	 * @param process the process
+	 */
+	void exhaustLimiter(QuorumLocks process) {
+		RoundLimiter limiter = this.limiters.get(process);
+		while (limiter.waiting() < 100) {
+			limiter.begin(0, CompletableFuture::new, Duration.ofDays(1), () -> {
+			});
+		}
 	}
 
 	private LockTable table() {
