@@ -32,6 +32,13 @@ public record MicrosRange(long min, long max) {
 		return this.min <= micros && micros <= this.max;
 	}
 
+	/**
+	 * Return whether a value is within this range, or between it and zero.
+	 */
+	public boolean reaches(long micros) {
+		return -backward() <= micros && micros <= forward();
+	}
+
 	public boolean overlaps(MicrosRange other) {
 		return this.min <= other.max && other.min <= this.max;
 	}
@@ -69,7 +76,21 @@ public record MicrosRange(long min, long max) {
 	}
 
 	long magnitude() {
-		return Math.max(Math.abs(this.min), Math.abs(this.max));
+		return Math.max(forward(), backward());
+	}
+
+	/**
+	 * Return how far this range extends above zero.
+	 */
+	long forward() {
+		return Math.max(0, this.max);
+	}
+
+	/**
+	 * Return how far this range extends below zero, as a positive number.
+	 */
+	long backward() {
+		return Math.max(0, -this.min);
 	}
 
 	public long middle() {

@@ -71,20 +71,20 @@ public final class ObservedClock {
 	/** Whether it has not been accepted since its first reply. */
 	private boolean unchecked;
 
-	/** When it last missed the comparison after a suspension, by the monotonic clock. */
-	private @Nullable Long advancedAt;
-
 	/** When the last answered request was sent, by the monotonic clock in us. */
 	private @Nullable Long lastSent;
 
 	/** The largest step since this clock was last accepted, in us. */
 	private long step;
 
-	/** The length of all these steps, less the suspensions that it missed, in us. */
-	private long distance;
+	/** The sum of these steps forward, less the suspensions that it missed, in us. */
+	private long forward;
 
-	/** When the last of these steps was detected, by the monotonic clock in ns. */
-	private long detected;
+	/** The same for the steps back, as a positive number. */
+	private long backward;
+
+	/** When the last step was detected, even an accepted one, by the monotonic clock. */
+	private @Nullable Long detected;
 
 	/** The steps since the last calm period that no suspension has explained. */
 	private long recentSteps;
@@ -96,19 +96,14 @@ public final class ObservedClock {
 	 * @param time the time in the reply, in microseconds since the epoch
 	 */
 	public void replied(long sent, long received, long time) {
-		boolean askedBeforeAdvance = this.advancedAt != null && sent - this.advancedAt < 0;
-		if (askedBeforeAdvance && time - micros(sent) < this.offset.min()) {
-			// the time is from before the suspension, not a step back
-			return;
-		}
-		if (received - this.detected > CALM_NANOS) {
+		if (!hasSteppedSince(received - CALM_NANOS)) {
 			this.recentSteps = 0;
 		}
 		this.observed = new MicrosRange(time - micros(received) - 1, time - micros(sent) + 1);
 		if (this.lastSent == null) {
 			this.offset = this.observed;
-			this.accepted = this.observed;
-			this.acceptedAt = micros(sent);
+			this.lastSent = micros(sent);
+			accept();
 			this.unchecked = true;
 		}
 		else {
@@ -129,7 +124,8 @@ public final class ObservedClock {
 		if (Math.abs(micros) > Math.abs(this.step)) {
 			this.step = micros;
 		}
-		this.distance += Math.abs(micros);
+		this.forward += Math.max(0, micros);
+		this.backward += Math.max(0, -micros);
 		this.detected = now;
 		this.recentSteps++;
 	}
@@ -196,8 +192,10 @@ public final class ObservedClock {
 	 * clocks were set back
 	 */
 	public boolean isExplainedBy(MicrosRange suspension) {
+		MicrosRange possible = withDrift(suspension);
 		return shift().widen(TOLERATED_MICROS).overlaps(suspension)
-				&& this.distance <= withDrift(suspension).magnitude() + TOLERATED_DISTANCE_MICROS;
+				&& this.forward <= possible.forward() + TOLERATED_DISTANCE_MICROS
+				&& this.backward <= possible.backward() + TOLERATED_DISTANCE_MICROS;
 	}
 
 	/**
@@ -205,7 +203,7 @@ public final class ObservedClock {
 	 * @param nanos the time by the monotonic clock
 	 */
 	public boolean hasSteppedSince(long nanos) {
-		return this.step != 0 && this.detected - nanos > 0;
+		return this.detected != null && this.detected - nanos > 0;
 	}
 
 	/**
@@ -232,7 +230,8 @@ public final class ObservedClock {
 		this.acceptedAt = (this.lastSent != null) ? this.lastSent : 0;
 		this.unchecked = false;
 		this.step = 0;
-		this.distance = 0;
+		this.forward = 0;
+		this.backward = 0;
 	}
 
 	/**
@@ -253,34 +252,27 @@ public final class ObservedClock {
 	}
 
 	/**
-	 * Expect a larger offset, because the monotonic clock has stood still and this clock
-	 * could not be compared. Its steps so far may be a part of that suspension.
-	 * @param suspension for how long it stood still
-	 * @param now the monotonic clock
+	 * Expect a step, because the monotonic clock has stood still and this clock could not
+	 * be compared. Its steps so far may be a part of it, and later replies show the rest.
+	 * @param suspension for how long the monotonic clock stood still
 	 */
-	public void advance(MicrosRange suspension, long now) {
-		this.advancedAt = now;
-		MicrosRange shift = withDrift(suspension);
-		this.accepted = this.accepted.plus(shift);
-		if (hasStepped()) {
-			// the next reply shows the rest as a further step
-			this.distance -= shift.magnitude();
-		}
-		else {
-			this.offset = this.offset.plus(shift);
-			this.observed = this.observed.plus(shift);
-		}
+	public void expect(MicrosRange suspension) {
+		MicrosRange possible = withDrift(suspension);
+		this.accepted = this.accepted.plus(possible);
+		this.forward -= possible.forward();
+		this.backward -= possible.backward();
 	}
 
 	/**
 	 * Return the time by this clock.
 	 * @param now the monotonic clock of this process
 	 * @return microseconds since the epoch, or {@code null} if the master has not replied
-	 * in the last minute
+	 * in the last minute, or since a suspension
 	 */
 	public @Nullable Long at(long now) {
-		boolean known = (this.lastSent != null && micros(now) - this.lastSent <= MAX_SILENCE_MICROS);
-		return known ? micros(now) + this.offset.middle() : null;
+		boolean recent = (this.lastSent != null && micros(now) - this.lastSent <= MAX_SILENCE_MICROS);
+		boolean awaitsStep = !hasStepped() && !isExplainedBy(MicrosRange.ZERO);
+		return (recent && !awaitsStep) ? micros(now) + this.offset.middle() : null;
 	}
 
 }

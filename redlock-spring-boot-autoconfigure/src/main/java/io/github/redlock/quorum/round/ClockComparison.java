@@ -31,10 +31,15 @@ import io.github.redlock.quorum.time.Moment;
 
 /**
  * Finds out whose clock was set. If the machine of this process was suspended, its
- * monotonic clock stood still, and all wall clocks seem to have made the same step. The
- * majority of the masters is therefore right. If they are divided, the wall clock of this
- * process breaks the tie. If that clock stood still as well, the leases of this process
- * have aged unnoticed, which is corrected here.
+ * monotonic clock stood still, and all wall clocks seem to have made the same step. Each
+ * poll of the masters therefore leads to three steps:
+ * <ol>
+ * <li>The shift that most clocks have in common is taken for the suspension, which is
+ * usually zero.
+ * <li>The leases of this process age by as much of it as its own wall clock has missed.
+ * <li>Masters whose clocks show another shift are put into quarantine. Unless a majority
+ * proves the suspension, this waits for all masters that may still reply.
+ * </ol>
  */
 final class ClockComparison {
 
@@ -46,12 +51,9 @@ final class ClockComparison {
 	/** The time that this process has counted, mostly by its wall clock. */
 	private final ObservedClock own = new ObservedClock();
 
-	/** When the last suspension was found, by the monotonic clock. */
-	private long lastSuspension;
-
 	ClockComparison(Quorum quorum) {
 		this.quorum = quorum;
-		this.lastSuspension = readOwn().nanos();
+		readOwn();
 	}
 
 	/**
@@ -75,35 +77,24 @@ final class ClockComparison {
 	 * @param asked when they were asked
 	 */
 	void compare(Replies replies, Moment asked) {
-		Moment now = readOwn();
+		readOwn();
 		List<Master> answered = replies.masters(AcquireReply::showsState);
+		if (answered.size() < this.quorum.majority() || isSuspensionPossibleSince(asked)) {
+			return;
+		}
 		List<ObservedClock> clocks = answered.stream().map((master) -> master.votingRight().clock()).toList();
-		if (answered.size() < this.quorum.majority() || isSuspensionPossibleSince(asked, clocks)) {
-			return;
-		}
-		MicrosRange suspension = suspension(clocks);
-		boolean majorityAgrees = isMajority(clocks, (clock) -> clock.isExplainedBy(suspension));
-		boolean conclusive = isProven(suspension, clocks) || replies.count(ClockComparison::mayStillReply) == 0;
-		if (majorityAgrees || conclusive) {
-			ageLeases(suspension);
-		}
-		if (!conclusive) {
-			return;
-		}
-		// without all answers, only a majority is believed: this process may run on the
-		// machine of the master whose clock was set
-		boolean believed = majorityAgrees || answered.size() == this.quorum.size();
-		accept(answered, believed ? suspension : MicrosRange.ZERO);
-		this.own.accept();
-		if (!suspension.equals(MicrosRange.ZERO)) {
-			this.lastSuspension = now.nanos();
+		MicrosRange suspension = commonShift(clocks);
+		ageLeases(suspension);
+		if (isProven(suspension, clocks) || replies.count(ClockComparison::mayStillReply) == 0) {
+			acceptOrQuarantine(answered, suspension);
 		}
 	}
 
-	// replies from before a suspension would mislead; MasterWatch asks again after a step
-	private boolean isSuspensionPossibleSince(Moment asked, List<ObservedClock> clocks) {
-		return this.lastSuspension - asked.nanos() > 0 || this.own.hasSteppedSince(asked.nanos())
-				|| clocks.stream().anyMatch((clock) -> clock.suggestsSuspensionSince(asked.nanos()));
+	// some replies may then be from before it; MasterWatch polls again after each step
+	private boolean isSuspensionPossibleSince(Moment asked) {
+		return this.own.hasSteppedSince(asked.nanos()) || this.quorum.masters()
+			.stream()
+			.anyMatch((master) -> master.votingRight().clock().suggestsSuspensionSince(asked.nanos()));
 	}
 
 	// a slow reply is compatible with a short suspension, but no evidence of it
@@ -119,7 +110,8 @@ final class ClockComparison {
 	/**
 	 * Let the leases of this process expire earlier if its wall clock has missed a part
 	 * of the suspension. The longest possible one is assumed. That is safe even if this
-	 * process was not suspended, and the clocks of the masters were set instead.
+	 * process was not suspended, and the clocks of the masters were set instead. The own
+	 * clock shows the added time as a shift, so that no suspension is counted twice.
 	 */
 	private void ageLeases(MicrosRange suspension) {
 		long uncounted = suspension.max() - this.own.shift().max();
@@ -129,7 +121,7 @@ final class ClockComparison {
 		}
 	}
 
-	private void accept(List<Master> answered, MicrosRange suspension) {
+	private void acceptOrQuarantine(List<Master> answered, MicrosRange suspension) {
 		for (Master master : this.quorum.masters()) {
 			ObservedClock clock = master.votingRight().clock();
 			if (clock.isExplainedBy(suspension)) {
@@ -141,10 +133,11 @@ final class ClockComparison {
 			else if (answered.contains(master)) {
 				master.votingRight().quarantineForClock(clock.stepBeyond(suspension));
 			}
-			else if (!suspension.equals(MicrosRange.ZERO)) {
-				clock.advance(suspension, this.quorum.clocks().nanoTime());
+			else {
+				clock.expect(suspension);
 			}
 		}
+		this.own.accept();
 	}
 
 	private static boolean mayStillReply(AcquireReply reply) {
@@ -153,20 +146,25 @@ final class ClockComparison {
 
 	/**
 	 * Return for how long the monotonic clock stood still: the shift that most clocks
-	 * have in common, as in Marzullo's algorithm. The wall clock of this process only
-	 * breaks a tie between the masters.
+	 * have in common, as in Marzullo's algorithm. A majority of the masters, and thus a
+	 * correct one, must have moved at least that far. The wall clock of this process only
+	 * breaks a tie, since it may be the clock of a faulty master.
 	 * @param clocks the clocks of the masters that have answered
 	 * @return the bounds of the time, usually zero
 	 */
-	private MicrosRange suspension(List<ObservedClock> clocks) {
+	private MicrosRange commonShift(List<ObservedClock> clocks) {
 		List<MicrosRange> shifts = clocks.stream().map(ObservedClock::shift).toList();
 		long common = Stream.concat(shifts.stream(), Stream.of(this.own.shift()))
 			.map(MicrosRange::min)
+			.filter((shift) -> isMajority(clocks, (clock) -> clock.shift().reaches(shift)))
 			.reduce(0L, (best, next) -> (votes(shifts, next) > votes(shifts, best)) ? next : best);
 		// slow replies do not disprove a step that all clocks have shown before
 		return (common == 0 && clocks.stream().anyMatch((clock) -> clock.isExplainedBy(MicrosRange.ZERO)))
 				? MicrosRange.ZERO
-				: shifts.stream().filter((shift) -> shift.contains(common)).reduce(MicrosRange::clampTo).orElseThrow();
+				: shifts.stream()
+					.filter((shift) -> shift.contains(common))
+					.reduce(MicrosRange::clampTo)
+					.orElse(MicrosRange.ZERO);
 	}
 
 	private long votes(List<MicrosRange> masters, long shift) {

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 /**
  * Tests for {@link ClockComparison} with three masters and a process whose clocks differ.
@@ -174,6 +175,33 @@ class ClockComparisonTests implements Clocks {
 		suspend(Duration.ofSeconds(2));
 		assertThat(compare(0, 2)).isEmpty();
 		assertThat(compare(0, 1, 2)).containsExactly(1);
+	}
+
+	@Test
+	void aMissedSuspensionDoesNotExcuseAStepThatWasReverted() {
+		advanceFirstClock(2_000);
+		advanceFirstClock(-2_000);
+		suspend(Duration.ofSeconds(600));
+		assertThat(compare(1, 2)).isEmpty();
+		assertThat(compare(0, 1, 2)).containsExactly(0);
+	}
+
+	@Test
+	void aSuspensionDoesNotExcuseAStepThatWasReverted() {
+		advanceFirstClock(1_000);
+		advanceFirstClock(-1_000);
+		suspend(Duration.ofSeconds(600));
+		assertThat(compare(0, 1, 2)).containsExactly(0);
+	}
+
+	@Test
+	void doesNotUseTheTimeOfAMasterThatHasMissedASuspension() {
+		suspend(Duration.ofSeconds(600));
+		assertThat(compare(0, 2)).isEmpty();
+		this.masters.get(0).millisAhead = -600_000;
+		ask(0);
+		assertThat(this.quorum.agreedTime()).satisfiesAnyOf((time) -> assertThat(time).isZero(),
+				(time) -> assertThat(time).isCloseTo(this.micros, within(1_000L)));
 	}
 
 	@Test
@@ -352,6 +380,32 @@ class ClockComparisonTests implements Clocks {
 		this.secondsAhead = 2;
 		this.masters.get(0).millisAhead = 2_000;
 		assertThat(compare(0, 1)).containsExactly(0);
+	}
+
+	@Test
+	void quarantinesOnlyTheMasterThatIsFurtherAheadThanASuspensionWhileAnotherIsDown() {
+		this.others = Condition.UNREACHABLE;
+		suspend(Duration.ofSeconds(2));
+		this.masters.get(0).millisAhead = 10_000;
+		assertThat(compare(0, 1)).containsExactly(0);
+		assertThat(compare(0, 1, 2)).isEmpty();
+	}
+
+	@Test
+	void countsAPauseButNotTheStepOfAMasterWhileAnotherOneHangs() {
+		Moment before = this.quorum.clocks().now();
+		pauseVirtualMachine(2);
+		this.masters.get(0).millisAhead = 3_600_000;
+		assertThat(compare(0, 1)).isEmpty();
+		assertThat(before.until(this.quorum.clocks().now())).isBetween(Duration.ofSeconds(2), Duration.ofSeconds(3));
+	}
+
+	@Test
+	void quarantinesBothMastersWhoseClocksWereSetInOppositeDirections() {
+		this.others = Condition.UNREACHABLE;
+		this.masters.get(0).millisAhead = 10_000;
+		this.masters.get(1).millisAhead = -10_000;
+		assertThat(compare(0, 1)).containsExactly(0, 1);
 	}
 
 	@ParameterizedTest
