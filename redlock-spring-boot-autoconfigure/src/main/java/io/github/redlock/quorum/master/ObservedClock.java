@@ -25,9 +25,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A wall clock, of a master or of this process, compared with the monotonic clock of this
  * process. Detects when it was set. As in Cristian's algorithm, each reply bounds the
- * offset between the two clocks by its round trip. Both run at nearly the same rate. A
- * larger change of the offset is therefore a step: the wall clock was set, or the
- * monotonic clock stood still.
+ * <i>offset</i> between the two clocks by its round trip. Both run at nearly the same
+ * rate. A larger change between two replies is therefore a <i>step</i>: the wall clock
+ * was set, or the monotonic clock stood still. The <i>shift</i> is the whole change since
+ * the clock was last accepted as correct.
  */
 public final class ObservedClock {
 
@@ -38,8 +39,8 @@ public final class ObservedClock {
 	private static final long TOLERATED_MICROS = 2_000;
 
 	/**
-	 * Steps of this total length need no explanation, since masters keep locks for
-	 * longer. They may be a short pause of this machine, which drift could explain, too.
+	 * Steps of this total length need no explanation, since locks outlive their leases on
+	 * the masters. They may be a short pause of this machine, or mere drift.
 	 */
 	private static final long TOLERATED_DISTANCE_MICROS = 10_000;
 
@@ -48,17 +49,17 @@ public final class ObservedClock {
 	 */
 	private static final long MAX_SILENCE_MICROS = TimeUnit.MINUTES.toMicros(1);
 
-	/** A clock is erratic after so many steps without a calm period between them. */
+	/** A clock is erratic after this many steps without a calm period between them. */
 	private static final int ERRATIC_STEPS = 10;
 
 	private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-	/** The offset to the monotonic clock, by all replies. */
+	/** The offset to the monotonic clock, estimated from all replies. */
 	private MicrosRange offset = MicrosRange.ZERO;
 
 	/**
-	 * The offset by the last reply alone. Unlike the other one, it does not assume that a
-	 * step shorter than the round trip was none.
+	 * The offset according to the last reply alone. This wider range includes steps that
+	 * its round trip may hide.
 	 */
 	private MicrosRange observed = MicrosRange.ZERO;
 
@@ -70,6 +71,9 @@ public final class ObservedClock {
 
 	/** Whether it has not been accepted since its first reply. */
 	private boolean unchecked;
+
+	/** Whether it has missed a suspension since it was last accepted. */
+	private boolean missedSuspension;
 
 	/** When the last answered request was sent, by the monotonic clock in us. */
 	private @Nullable Long lastSent;
@@ -229,6 +233,7 @@ public final class ObservedClock {
 		this.accepted = this.offset;
 		this.acceptedAt = (this.lastSent != null) ? this.lastSent : 0;
 		this.unchecked = false;
+		this.missedSuspension = false;
 		this.step = 0;
 		this.forward = 0;
 		this.backward = 0;
@@ -239,7 +244,7 @@ public final class ObservedClock {
 	 * still.
 	 * @param suspension for how long it stood still; zero if it did not
 	 */
-	public void accept(MicrosRange suspension) {
+	public void acceptAfter(MicrosRange suspension) {
 		if (hasStepped()) {
 			this.recentSteps = 0;
 		}
@@ -257,6 +262,7 @@ public final class ObservedClock {
 	 * @param suspension for how long the monotonic clock stood still
 	 */
 	public void expect(MicrosRange suspension) {
+		this.missedSuspension |= !suspension.equals(MicrosRange.ZERO);
 		MicrosRange possible = withDrift(suspension);
 		this.accepted = this.accepted.plus(possible);
 		this.forward -= possible.forward();
@@ -267,12 +273,12 @@ public final class ObservedClock {
 	 * Return the time by this clock.
 	 * @param now the monotonic clock of this process
 	 * @return microseconds since the epoch, or {@code null} if the master has not replied
-	 * in the last minute, or since a suspension
+	 * in the last minute, or has yet to show a suspension that it has missed
 	 */
 	public @Nullable Long at(long now) {
 		boolean recent = (this.lastSent != null && micros(now) - this.lastSent <= MAX_SILENCE_MICROS);
-		boolean awaitsStep = !hasStepped() && !isExplainedBy(MicrosRange.ZERO);
-		return (recent && !awaitsStep) ? micros(now) + this.offset.middle() : null;
+		boolean outdated = this.missedSuspension && !isExplainedBy(MicrosRange.ZERO);
+		return (recent && !outdated) ? micros(now) + this.offset.middle() : null;
 	}
 
 }

@@ -108,7 +108,7 @@ public final class VotingRight {
 	}
 
 	/**
-	 * Return a reply as it counts: a grant does not if the clock of the master was set.
+	 * Return the reply to count. A grant is discarded after a step of the clock.
 	 */
 	AcquireReply counted(AcquireReply reply) {
 		return (reply instanceof Granted && this.clock.hasStepped()) ? new ClockSet(this.clock.step()) : reply;

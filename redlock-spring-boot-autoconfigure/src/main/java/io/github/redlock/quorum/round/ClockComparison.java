@@ -32,42 +32,45 @@ import io.github.redlock.quorum.time.Moment;
 /**
  * Finds out whose clock was set. If the machine of this process was suspended, its
  * monotonic clock stood still, and all wall clocks seem to have made the same step. Each
- * poll of the masters therefore leads to three steps:
+ * poll of the masters therefore is assessed in three phases:
  * <ol>
  * <li>The shift that most clocks have in common is taken for the suspension, which is
  * usually zero.
- * <li>The leases of this process age by as much of it as its own wall clock has missed.
+ * <li>The leases of this process age by as much of it as its wall clock has missed. If it
+ * remains unproven, they age by the longest possible one.
  * <li>Masters whose clocks show another shift are put into quarantine. Unless a majority
  * proves the suspension, this waits for all masters that may still reply.
  * </ol>
  */
 final class ClockComparison {
 
-	/** A shorter pause does not matter, since masters keep locks for longer. */
+	/**
+	 * A shorter pause does not matter, since locks outlive their leases on the masters.
+	 */
 	private static final long ACCURACY_MICROS = 10_000;
 
 	private final Quorum quorum;
 
-	/** The time that this process has counted, mostly by its wall clock. */
-	private final ObservedClock own = new ObservedClock();
+	/** The time by which leases age: the monotonic clock and all known suspensions. */
+	private final ObservedClock local = new ObservedClock();
 
 	ClockComparison(Quorum quorum) {
 		this.quorum = quorum;
-		readOwn();
+		readLocal();
 	}
 
 	/**
-	 * Begin a comparison, before the masters are asked. Otherwise, a suspension that
-	 * ended before would seem to be in progress.
+	 * Read the local clock before the masters are asked, so that an earlier suspension
+	 * does not seem to have interrupted this poll.
 	 * @return when the masters are asked
 	 */
 	Moment begin() {
-		return readOwn();
+		return readLocal();
 	}
 
-	private Moment readOwn() {
+	private Moment readLocal() {
 		Moment now = this.quorum.clocks().now();
-		this.own.replied(now.nanos(), now.nanos(), TimeUnit.NANOSECONDS.toMicros(now.steadyNanos()));
+		this.local.replied(now.nanos(), now.nanos(), TimeUnit.NANOSECONDS.toMicros(now.steadyNanos()));
 		return now;
 	}
 
@@ -77,22 +80,29 @@ final class ClockComparison {
 	 * @param asked when they were asked
 	 */
 	void compare(Replies replies, Moment asked) {
-		readOwn();
+		readLocal();
 		List<Master> answered = replies.masters(AcquireReply::showsState);
 		if (answered.size() < this.quorum.majority() || isSuspensionPossibleSince(asked)) {
 			return;
 		}
 		List<ObservedClock> clocks = answered.stream().map((master) -> master.votingRight().clock()).toList();
-		MicrosRange suspension = commonShift(clocks);
-		ageLeases(suspension);
-		if (isProven(suspension, clocks) || replies.count(ClockComparison::mayStillReply) == 0) {
+		MicrosRange suspension = estimateSuspension(clocks);
+		if (isProven(suspension, clocks)) {
+			ageLeases(suspension.max());
+			acceptOrQuarantine(answered, suspension);
+		}
+		else if (replies.count(ClockComparison::mayStillReply) > 0) {
+			ageLeases(suspension.max());
+		}
+		else {
+			ageLeases(longestPossibleSuspension(clocks));
 			acceptOrQuarantine(answered, suspension);
 		}
 	}
 
-	// some replies may then be from before it; MasterWatch polls again after each step
+	// replies may then predate the suspension; MasterWatch polls again after each step
 	private boolean isSuspensionPossibleSince(Moment asked) {
-		return this.own.hasSteppedSince(asked.nanos()) || this.quorum.masters()
+		return this.local.hasSteppedSince(asked.nanos()) || this.quorum.masters()
 			.stream()
 			.anyMatch((master) -> master.votingRight().clock().suggestsSuspensionSince(asked.nanos()));
 	}
@@ -107,17 +117,22 @@ final class ClockComparison {
 		return clocks.stream().filter(condition).count() >= this.quorum.majority();
 	}
 
+	// a majority of the clocks, and thus a correct one, has moved no further
+	private long longestPossibleSuspension(List<ObservedClock> clocks) {
+		return clocks.stream().map((clock) -> clock.shift().max()).sorted().toList().get(this.quorum.majority() - 1);
+	}
+
 	/**
 	 * Let the leases of this process expire earlier if its wall clock has missed a part
-	 * of the suspension. The longest possible one is assumed. That is safe even if this
-	 * process was not suspended, and the clocks of the masters were set instead. The own
-	 * clock shows the added time as a shift, so that no suspension is counted twice.
+	 * of the suspension. That is safe even if this process was not suspended, and the
+	 * clocks of the masters were set instead. The local clock shows the added time as a
+	 * shift, so that no suspension is counted twice.
 	 */
-	private void ageLeases(MicrosRange suspension) {
-		long uncounted = suspension.max() - this.own.shift().max();
+	private void ageLeases(long suspensionMicros) {
+		long uncounted = suspensionMicros - this.local.shift().max();
 		if (uncounted > ACCURACY_MICROS) {
 			this.quorum.clocks().advance(uncounted);
-			readOwn();
+			readLocal();
 		}
 	}
 
@@ -125,7 +140,7 @@ final class ClockComparison {
 		for (Master master : this.quorum.masters()) {
 			ObservedClock clock = master.votingRight().clock();
 			if (clock.isExplainedBy(suspension)) {
-				clock.accept(suspension);
+				clock.acceptAfter(suspension);
 			}
 			else if (answered.contains(master) && clock.isNew()) {
 				clock.accept();
@@ -137,7 +152,7 @@ final class ClockComparison {
 				clock.expect(suspension);
 			}
 		}
-		this.own.accept();
+		this.local.accept();
 	}
 
 	private static boolean mayStillReply(AcquireReply reply) {
@@ -145,30 +160,39 @@ final class ClockComparison {
 	}
 
 	/**
-	 * Return for how long the monotonic clock stood still: the shift that most clocks
-	 * have in common, as in Marzullo's algorithm. A majority of the masters, and thus a
-	 * correct one, must have moved at least that far. The wall clock of this process only
-	 * breaks a tie, since it may be the clock of a faulty master.
+	 * Return for how long the monotonic clock stood still.
 	 * @param clocks the clocks of the masters that have answered
 	 * @return the bounds of the time, usually zero
 	 */
-	private MicrosRange commonShift(List<ObservedClock> clocks) {
+	private MicrosRange estimateSuspension(List<ObservedClock> clocks) {
+		long common = mostCommonShift(clocks);
+		// if all clocks have stepped before, their shifts include zero only because the
+		// last replies were slow
+		if (common == 0 && clocks.stream().anyMatch((clock) -> clock.isExplainedBy(MicrosRange.ZERO))) {
+			return MicrosRange.ZERO;
+		}
+		return clocks.stream()
+			.map(ObservedClock::shift)
+			.filter((shift) -> shift.contains(common))
+			.reduce(MicrosRange::clampTo)
+			.orElse(MicrosRange.ZERO);
+	}
+
+	/**
+	 * Return the shift that most clocks have in common, as in Marzullo's algorithm. The
+	 * shifts of a majority, and thus of a correct clock, must reach at least that far.
+	 * The local clock only breaks a tie, since a faulty master may share it.
+	 */
+	private long mostCommonShift(List<ObservedClock> clocks) {
 		List<MicrosRange> shifts = clocks.stream().map(ObservedClock::shift).toList();
-		long common = Stream.concat(shifts.stream(), Stream.of(this.own.shift()))
+		return Stream.concat(shifts.stream(), Stream.of(this.local.shift()))
 			.map(MicrosRange::min)
 			.filter((shift) -> isMajority(clocks, (clock) -> clock.shift().reaches(shift)))
 			.reduce(0L, (best, next) -> (votes(shifts, next) > votes(shifts, best)) ? next : best);
-		// slow replies do not disprove a step that all clocks have shown before
-		return (common == 0 && clocks.stream().anyMatch((clock) -> clock.isExplainedBy(MicrosRange.ZERO)))
-				? MicrosRange.ZERO
-				: shifts.stream()
-					.filter((shift) -> shift.contains(common))
-					.reduce(MicrosRange::clampTo)
-					.orElse(MicrosRange.ZERO);
 	}
 
 	private long votes(List<MicrosRange> masters, long shift) {
-		long tieBreak = this.own.shift().contains(shift) ? 1 : 0;
+		long tieBreak = this.local.shift().contains(shift) ? 1 : 0;
 		return 2 * masters.stream().filter((master) -> master.contains(shift)).count() + tieBreak;
 	}
 

@@ -195,13 +195,44 @@ class ClockComparisonTests implements Clocks {
 	}
 
 	@Test
-	void doesNotUseTheTimeOfAMasterThatHasMissedASuspension() {
+	void doesNotBlameAMasterThatShowsAMissedSuspensionTogetherWithTheNextOne() {
+		suspend(Duration.ofHours(1));
+		assertThat(compare(0, 1)).isEmpty();
+		pauseVirtualMachine(10);
+		assertThat(compare(0, 1, 2)).isEmpty();
+	}
+
+	@Test
+	void doesNotBlameALongSilentMasterWhoseReplyPredatesASuspension() {
+		pass(200_000);
+		compare(0, 1);
+		Runnable deliver = askWithDelay(0, 2);
+		suspend(Duration.ofSeconds(1));
+		assertThat(compare(0, 1)).isEmpty();
+		deliver.run();
+		assertThat(compare(0, 1, 2)).isEmpty();
+	}
+
+	@Test
+	void quarantinesAMasterWhoseClockIsSetSoonAfterItHasShownAMissedSuspension() {
+		suspend(Duration.ofHours(1));
+		assertThat(compare(1, 2)).isEmpty();
+		assertThat(compare(0, 1, 2)).isEmpty();
+		advanceFirstClock(20_000);
+		assertThat(compare(0, 1, 2)).containsExactly(0);
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 0, 1 })
+	void doesNotUseTheTimeOfAMasterThatHasMissedASuspension(int secondsShown) {
+		suspend(Duration.ofSeconds(secondsShown));
+		ask(1);
 		suspend(Duration.ofSeconds(600));
 		assertThat(compare(0, 2)).isEmpty();
-		this.masters.get(0).millisAhead = -600_000;
-		ask(0);
-		assertThat(this.quorum.agreedTime()).satisfiesAnyOf((time) -> assertThat(time).isZero(),
-				(time) -> assertThat(time).isCloseTo(this.micros, within(1_000L)));
+		advanceFirstClock(-600_000);
+		assertThat(this.quorum.agreedTime()).isZero();
+		ask(1);
+		assertThat(this.quorum.agreedTime()).isCloseTo(this.micros, within(1_000L));
 	}
 
 	@Test
@@ -398,6 +429,41 @@ class ClockComparisonTests implements Clocks {
 		this.masters.get(0).millisAhead = 3_600_000;
 		assertThat(compare(0, 1)).isEmpty();
 		assertThat(before.until(this.quorum.clocks().now())).isBetween(Duration.ofSeconds(2), Duration.ofSeconds(3));
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 590, 600, 700 })
+	void countsTheLongestPossiblePauseIfTheOnlyTwoMastersDisagree(int secondsBehind) {
+		Moment before = this.quorum.clocks().now();
+		this.others = Condition.UNREACHABLE;
+		pauseVirtualMachine(600);
+		this.masters.get(0).millisAhead = -1000L * secondsBehind;
+		compare(0, 1);
+		assertThat(before.until(this.quorum.clocks().now())).isGreaterThan(Duration.ofSeconds(600));
+	}
+
+	@Test
+	void countsAPauseThatOnlyOneMasterShowsBecauseTheOtherServerIsNew() {
+		Moment before = this.quorum.clocks().now();
+		this.others = Condition.UNREACHABLE;
+		pauseVirtualMachine(600);
+		this.masters.get(0).server = "promoted";
+		compare(0, 1);
+		assertThat(before.until(this.quorum.clocks().now())).isGreaterThan(Duration.ofSeconds(600));
+	}
+
+	@Test
+	void doesNotAgeLeasesByTheStepOfOneMasterDuringAShortPause() {
+		for (int i = 0; i < 3; i++) {
+			compareWithSlowReplies(40, 1, 0, 2);
+		}
+		Moment before = this.quorum.clocks().now();
+		suspend(Duration.ofMillis(15));
+		advanceFirstClock(3_600_000);
+		ask(1);
+		compareWithSlowReplies(40, 1, 0, 2);
+		assertThat(quarantined()).containsExactly(0);
+		assertThat(before.until(this.quorum.clocks().now())).isLessThan(Duration.ofMillis(150));
 	}
 
 	@Test
