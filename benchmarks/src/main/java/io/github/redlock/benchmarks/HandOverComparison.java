@@ -48,8 +48,9 @@ public final class HandOverComparison {
 	/**
 	 * Run the comparison and print it.
 	 * @param args how many seconds are measured, and then measured again, for each
-	 * library; 30 by default. If the {@code benchmarks.jar} of an earlier version and a
-	 * number of forks follow, that version is the baseline.
+	 * library; 30 by default. If the {@code benchmarks.jar} of an earlier version
+	 * follows, that version is the baseline. The third argument is then the number of
+	 * forks, 1 by default.
 	 * @throws Exception if it cannot be run
 	 */
 	public static void main(String[] args) throws Exception {
@@ -57,7 +58,7 @@ public final class HandOverComparison {
 		System.out.printf("%d threads in %d JVMs, one key, hold time 1 ms, the first %d s and the next %d s:%n",
 				JVMS * THREADS, JVMS, seconds, seconds);
 		if (args.length > 1) {
-			compareVersions(Candidate.earlier(args[1]), Integer.parseInt(args[2]), seconds);
+			compareVersions(Candidate.earlier(args[1]), (args.length > 2) ? Integer.parseInt(args[2]) : 1, seconds);
 		}
 		else {
 			compareWithRedisson(seconds);

@@ -32,7 +32,7 @@ import io.github.redlock.quorum.time.Moment;
 /**
  * Finds out whose clock was set. If the machine of this process was suspended, its
  * monotonic clock stood still, and all wall clocks seem to have made the same step. Each
- * poll of the masters therefore is assessed in three phases:
+ * poll of the masters is therefore assessed in three phases:
  * <ol>
  * <li>The shift that most clocks have in common is taken for the suspension, which is
  * usually zero.
