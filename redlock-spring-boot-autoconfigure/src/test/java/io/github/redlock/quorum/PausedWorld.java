@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -71,9 +72,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 
 	private final List<RedLockListener> listeners = new ArrayList<>();
 
-	private final List<QuorumLocks> processes = new ArrayList<>();
-
-	private final Map<QuorumLocks, RoundLimiter> limiters = new HashMap<>();
+	private final Map<QuorumLocks, Quorum> processes = new LinkedHashMap<>();
 
 	private long scheduled;
 
@@ -138,8 +137,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 				QuorumObserver.NONE);
 		QuorumLocks process = new QuorumLocks(quorum, masters.get(0).instanceName(), new Random(seed), Runnable::run,
 				this.listeners, QuorumObserver.NONE);
-		this.limiters.put(process, quorum.limiter());
-		this.processes.add(process);
+		this.processes.put(process, quorum);
 		return process;
 	}
 
@@ -148,7 +146,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	 * @param process the process
 	 */
 	void exhaustLimiter(QuorumLocks process) {
-		RoundLimiter limiter = this.limiters.get(process);
+		RoundLimiter limiter = this.processes.get(process).limiter();
 		while (limiter.waiting() < 100) {
 			limiter.begin(0, CompletableFuture::new, Duration.ofDays(1), () -> {
 			});
@@ -318,7 +316,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 		if (this.tasks.size() > 3 * this.processes.size()) {
 			leftovers.addAll(this.tasks);
 		}
-		this.processes.forEach((process) -> {
+		this.processes.keySet().forEach((process) -> {
 			leftovers.addAll(process.held());
 			leftovers.addAll(process.waiting());
 		});
