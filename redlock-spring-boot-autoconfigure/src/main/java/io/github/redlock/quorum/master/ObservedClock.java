@@ -84,7 +84,10 @@ public final class ObservedClock {
 	/** The sum of these steps forward, less the suspensions that it missed, in us. */
 	private long forward;
 
-	/** The same for the steps back, as a positive number. */
+	/**
+	 * The same for the lengths of the steps back. Either is negative while such a step is
+	 * expected.
+	 */
 	private long backward;
 
 	/** When the last step was detected, even an accepted one, by the monotonic clock. */

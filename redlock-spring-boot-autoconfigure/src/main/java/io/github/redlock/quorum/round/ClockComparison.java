@@ -31,8 +31,9 @@ import io.github.redlock.quorum.time.Moment;
 
 /**
  * Finds out whose clock was set. If the machine of this process was suspended, its
- * monotonic clock stood still, and all wall clocks seem to have made the same step. Each
- * poll of the masters is therefore assessed in three phases:
+ * monotonic clock stood still, and all wall clocks seem to have made the same step. The
+ * poll that first reveals a step is discarded, since a suspension may have interrupted
+ * it. The others are assessed in three phases:
  * <ol>
  * <li>The shift that most clocks have in common is taken for the suspension, which is
  * usually zero.
@@ -51,7 +52,10 @@ final class ClockComparison {
 
 	private final Quorum quorum;
 
-	/** The time by which leases age: the monotonic clock and all known suspensions. */
+	/**
+	 * The time by which leases age: the monotonic clock, plus what the wall clock of this
+	 * process has gained on it, plus what {@link #ageLeases} has added.
+	 */
 	private final ObservedClock local = new ObservedClock();
 
 	ClockComparison(Quorum quorum) {
