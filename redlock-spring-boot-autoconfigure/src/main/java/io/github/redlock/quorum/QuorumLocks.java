@@ -105,7 +105,7 @@ public final class QuorumLocks implements AutoCloseable {
 	 * admitted after a second
 	 */
 	public void awaitInstallation(boolean neverUsed) {
-		Futures.awaitQuietly(this.loop.submit(() -> this.watch.installed(neverUsed)), ADMISSION_TIMEOUT);
+		Futures.awaitQuietly(this.loop.submit(() -> this.watch.whenAdmitted(neverUsed)), ADMISSION_TIMEOUT);
 	}
 
 	/**

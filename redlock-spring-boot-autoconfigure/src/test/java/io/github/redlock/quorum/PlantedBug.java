@@ -40,6 +40,9 @@ enum PlantedBug {
 	/** The wall clock, which alone runs while a machine sleeps, is ignored. */
 	MONOTONIC_CLOCK_ONLY("S1"),
 
+	/** The leases do not age by a pause that only the clocks of the masters show. */
+	PAUSE_NOT_COUNTED("S1", Setting.PAUSED_MACHINES),
+
 	/** The readings of the clocks that measure the validity never change. */
 	NO_VALIDITY_CHECK("S2"),
 

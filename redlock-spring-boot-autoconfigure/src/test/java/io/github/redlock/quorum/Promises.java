@@ -204,8 +204,10 @@ final class Promises {
 
 	private void checkExclusion(String key) {
 		int valid = 0;
-		for (HeldLease lease : this.open.keySet()) {
-			valid += (lease.keys().contains(key) && lease.isValid()) ? 1 : 0;
+		for (Map.Entry<HeldLease, Work> entry : this.open.entrySet()) {
+			HeldLease lease = entry.getKey();
+			boolean counts = lease.keys().contains(key) && !entry.getValue().client.mayMisjudge(lease);
+			valid += (counts && lease.isValid()) ? 1 : 0;
 		}
 		if (valid > 1) {
 			require(hasFastMasters(), valid + " valid leases on '" + key + "' (S1)");
@@ -223,10 +225,10 @@ final class Promises {
 		if (valid) {
 			work.lastValid = now;
 		}
-		else if (this.ends.get(lease) == End.LOST || now - work.client.pausedUntil() <= NOTIFICATION_TIME) {
+		else if (this.ends.get(lease) == End.LOST || now - work.client.lastPauseNoticed() <= NOTIFICATION_TIME) {
 			return;
 		}
-		if (!isKept(lease, work.client.masters())) {
+		if (!work.client.mayMisjudge(lease) && !isKept(lease, work.client.masters())) {
 			require(hasFastMasters(), "a majority can grant the lock of a "
 					+ (valid ? "valid lease" : "lease whose loss was not reported") + " to another owner (S1, S7)");
 		}
@@ -332,11 +334,13 @@ final class Promises {
 			request.keys().forEach((key) -> overtakes(request.process(), key));
 		}
 		long age = client.trueTime() - this.asked.getOrDefault(request.owner(), Long.MIN_VALUE / 2);
-		require(lease.isValid() && age < request.lease().toNanos(), "a lease was returned without validity (S2)");
+		boolean misjudged = client.mayMisjudge(lease);
+		require(lease.isValid() && (misjudged || age < request.lease().toNanos()),
+				"a lease was returned without validity (S2)");
 		for (String key : lease.keys()) {
 			NavigableSet<Long> earlier = this.tokens.computeIfAbsent(key, (absent) -> new TreeSet<>());
 			long greatest = earlier.isEmpty() ? 0 : earlier.last();
-			require(hasFastMasters() || lease.token() > greatest,
+			require(hasFastMasters() || misjudged || lease.token() > greatest,
 					"the token " + lease.token() + " on '" + key + "' follows " + greatest + " (S3)");
 			require(earlier.add(lease.token()),
 					"the token " + lease.token() + " on '" + key + "' was issued twice (S3)");

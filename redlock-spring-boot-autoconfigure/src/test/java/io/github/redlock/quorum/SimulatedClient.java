@@ -48,6 +48,9 @@ final class SimulatedClient implements Clocks, Timer {
 	/** A lock whose acquire arrived twice may remain until its lease expires. */
 	private static final Duration LONGEST_OBSTACLE = Simulation.MAX_LEASE.plusSeconds(1);
 
+	/** A poll may wait this long for the masters that do not reply. */
+	private static final long POLL_TIME = 2 * Simulation.SETTINGS.nodeTimeout().toNanos();
+
 	private final QuorumLocks locks;
 
 	private final RoundLimiter limiter;
@@ -72,6 +75,12 @@ final class SimulatedClient implements Clocks, Timer {
 
 	/** Whether its machine is suspended, rather than its wall clock set. */
 	private final boolean sleeps;
+
+	/** Whether its wall clock then stops, too, as in a paused virtual machine. */
+	private final boolean freezes;
+
+	/** The monotonic clock when both clocks last stopped. */
+	private long frozenAt = Long.MIN_VALUE;
 
 	private long wallOffsetMicros;
 
@@ -105,7 +114,8 @@ final class SimulatedClient implements Clocks, Timer {
 		this.simulation = simulation;
 		this.masters = masters;
 		this.bug = bug;
-		this.sleeps = world.chance(0.3) || bug == PlantedBug.MONOTONIC_CLOCK_ONLY;
+		this.freezes = simulation.setting() == Simulation.Setting.PAUSED_MACHINES && world.chance(0.7);
+		this.sleeps = world.chance(0.3) || bug == PlantedBug.MONOTONIC_CLOCK_ONLY || this.freezes;
 		this.rate = 1 + world.between(-4_000_000, 4_000_000) / 1e9;
 		this.wallOffsetMicros = world.between(-3_000_000, 3_000_000);
 		this.distance = simulation.habits().distance();
@@ -193,8 +203,12 @@ final class SimulatedClient implements Clocks, Timer {
 	}
 
 	private long monotonic() {
+		return (long) (timeWithoutSleep() * this.rate);
+	}
+
+	private long timeWithoutSleep() {
 		long sleeping = (this.sleeps && this.paused) ? trueTime() - this.pausedSince : 0;
-		return (long) ((trueTime() - this.sleptNanos - sleeping) * this.rate);
+		return trueTime() - this.sleptNanos - sleeping;
 	}
 
 	@Override
@@ -203,7 +217,8 @@ final class SimulatedClient implements Clocks, Timer {
 		if (this.bug == PlantedBug.MONOTONIC_CLOCK_ONLY) {
 			return 0;
 		}
-		return (long) (trueTime() / 1000 * this.rate) + 1_700_000_000_000_000L + this.wallOffsetMicros;
+		long time = this.freezes ? timeWithoutSleep() : trueTime();
+		return (long) (time / 1000 * this.rate) + 1_700_000_000_000_000L + this.wallOffsetMicros;
 	}
 
 	@Override
@@ -240,6 +255,10 @@ final class SimulatedClient implements Clocks, Timer {
 		if (!this.sleeps && this.world.chance(0.3)) {
 			this.wallOffsetMicros = this.world.between(-5_000_000, 5_000_000);
 		}
+		else if (this.freezes && this.world.chance(0.3)) {
+			// NTP corrects the wall clock
+			this.wallOffsetMicros = this.sleptNanos / 1000;
+		}
 		else if (this.world.chance(0.5)) {
 			this.pauseAtReading = 1 + this.world.random.nextInt(20);
 		}
@@ -271,13 +290,18 @@ final class SimulatedClient implements Clocks, Timer {
 	}
 
 	private long randomPause() {
-		return this.world.between(0, 800 * MILLIS);
+		boolean beyondAllLeases = this.freezes && this.world.now() < Simulation.BUSY_TIME / 2 && this.world.chance(0.2);
+		return this.world.between(0, beyondAllLeases ? LONGEST_OBSTACLE.toNanos() : 800 * MILLIS);
 	}
 
 	private void pause(long nanos) {
 		this.paused = true;
 		this.pausedSince = this.world.now();
 		this.pausedNanos += nanos;
+		if (this.freezes) {
+			this.frozenAt = monotonic();
+			this.nodes.forEach((node) -> node.awaitTimeAfter(this.pausedSince + nanos));
+		}
 		this.pauses.add(new Pause(this.pausedSince, this.pausedSince + nanos));
 		this.world.after(nanos, () -> {
 			this.paused = false;
@@ -286,6 +310,16 @@ final class SimulatedClient implements Clocks, Timer {
 			this.whenResumed.clear();
 			waiting.forEach((code) -> this.world.after(0, () -> run(code)));
 		});
+	}
+
+	/**
+	 * Return whether this process may take a lease for younger than it is.
+	 * @param lease a lease of this process
+	 * @return whether both clocks have stopped since the lease was granted or renewed,
+	 * and the masters have yet to show for how long
+	 */
+	boolean mayMisjudge(HeldLease lease) {
+		return lease.grant().validSince().nanos() <= this.frozenAt && trueTime() <= lastPauseNoticed();
 	}
 
 	void requests(LockRequest request) {
@@ -326,11 +360,27 @@ final class SimulatedClient implements Clocks, Timer {
 	}
 
 	/**
-	 * Return when the last pause ends.
-	 * @return the true time
+	 * Return by when this process must know how long its last pause was. If both of its
+	 * clocks have stopped, a majority of the masters has to show that.
+	 * @return the true time, far in the future while too few masters have replied
 	 */
-	long pausedUntil() {
-		return this.pauses.isEmpty() ? Long.MIN_VALUE / 2 : this.pauses.get(this.pauses.size() - 1).end;
+	long lastPauseNoticed() {
+		if (this.pauses.isEmpty()) {
+			return Long.MIN_VALUE / 2;
+		}
+		if (!this.freezes) {
+			return this.pauses.get(this.pauses.size() - 1).end;
+		}
+		long[] replies = this.nodes.stream().mapToLong(SimulatedNode::timeShownAt).sorted().toArray();
+		return replies[majority(null) - 1] + POLL_TIME;
+	}
+
+	/**
+	 * Return for how long both clocks have been stopped in total.
+	 * @return nanoseconds
+	 */
+	long frozenNanos() {
+		return this.freezes ? this.sleptNanos : 0;
 	}
 
 	boolean hasPaused() {

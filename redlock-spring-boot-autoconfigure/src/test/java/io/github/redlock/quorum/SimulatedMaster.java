@@ -324,6 +324,10 @@ final class SimulatedMaster {
 		this.stepChance = chance;
 	}
 
+	boolean wasClockEverSet() {
+		return this.clockEverSet;
+	}
+
 	boolean isClockAlwaysSet() {
 		return this.stepChance == 1;
 	}

@@ -48,6 +48,8 @@ final class SimulatedNode implements LockNode {
 	/** What a reliable network adds to the distance of a process at most. */
 	static final long MAX_JITTER = 3 * SimulatedWorld.MILLIS;
 
+	private static final long NEVER = Long.MAX_VALUE / 2;
+
 	private final SimulatedWorld world;
 
 	private final SimulatedClient client;
@@ -73,6 +75,13 @@ final class SimulatedNode implements LockNode {
 
 	/** Whether the clock of the master is known well enough to detect a step. */
 	private boolean repliedInTime;
+
+	/**
+	 * The true time at which the clocks of the client continued after they had stopped.
+	 */
+	private long timeAwaitedAfter = NEVER;
+
+	private long timeShownAt = NEVER;
 
 	private long lastArrival;
 
@@ -139,9 +148,16 @@ final class SimulatedNode implements LockNode {
 		return () -> {
 			this.master.askedBy(this.replied, time);
 			AcquireReply reply = command.get();
-			boolean undetected = (this.bug == PlantedBug.CLOCK_STEP_NOT_DETECTED);
-			return new TimedReply(reply, undetected ? this.world.now() / 1000 : this.master.micros());
+			return new TimedReply(reply, timeOfMaster());
 		};
+	}
+
+	private long timeOfMaster() {
+		if (this.bug == PlantedBug.CLOCK_STEP_NOT_DETECTED) {
+			return this.world.now() / 1000;
+		}
+		long hidden = (this.bug == PlantedBug.PAUSE_NOT_COUNTED) ? this.client.frozenNanos() / 1000 : 0;
+		return this.master.micros() - hidden;
 	}
 
 	/**
@@ -150,6 +166,25 @@ final class SimulatedNode implements LockNode {
 	 */
 	boolean hasReplied() {
 		return this.repliedInTime;
+	}
+
+	/**
+	 * Record that both clocks of the client stop. The master can show for how long only
+	 * if the client already knows its clock.
+	 * @param end the true time at which they continue
+	 */
+	void awaitTimeAfter(long end) {
+		this.timeAwaitedAfter = this.repliedInTime ? end : NEVER;
+		this.timeShownAt = NEVER;
+	}
+
+	/**
+	 * Return when a timely reply from a correct clock first showed the length of that
+	 * pause.
+	 * @return the true time, far in the future if none has
+	 */
+	long timeShownAt() {
+		return this.timeShownAt;
 	}
 
 	@Override
@@ -316,10 +351,20 @@ final class SimulatedNode implements LockNode {
 		return () -> {
 			if (value instanceof TimedReply) {
 				this.replied = true;
-				this.repliedInTime |= this.client.trueTime() - sent < Simulation.SETTINGS.nodeTimeout().toNanos();
+				recordTime(sent);
 			}
 			answer.complete(value);
 		};
+	}
+
+	private void recordTime(long sent) {
+		long now = this.client.trueTime();
+		if (now - sent < Simulation.SETTINGS.nodeTimeout().toNanos()) {
+			this.repliedInTime = true;
+			if (sent >= this.timeAwaitedAfter && !this.master.wasClockEverSet()) {
+				this.timeShownAt = Math.min(this.timeShownAt, now);
+			}
+		}
 	}
 
 	private void answer(Runnable answer, boolean lost) {

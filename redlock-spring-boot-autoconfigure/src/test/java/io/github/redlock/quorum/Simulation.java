@@ -228,6 +228,9 @@ final class Simulation {
 		/** The clock of one master is set before many of its commands, or before all. */
 		ERRATIC_CLOCK,
 
+		/** Both clocks of most processes stop while they pause. */
+		PAUSED_MACHINES,
+
 		/** Every other process lists one additional master. */
 		TWO_LISTS,
 

@@ -128,6 +128,11 @@ class SimulationTests {
 	}
 
 	@Test
+	void learnsFromTheMastersForHowLongAVirtualMachineWasPaused() {
+		run(Setting.PAUSED_MACHINES);
+	}
+
+	@Test
 	void processesWhoseListsDifferByOneMasterExcludeEachOther() {
 		run(Setting.TWO_LISTS);
 	}

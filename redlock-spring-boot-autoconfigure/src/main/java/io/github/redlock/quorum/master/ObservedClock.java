@@ -54,17 +54,17 @@ public final class ObservedClock {
 
 	private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-	/** The offset to the monotonic clock, estimated from all replies. */
-	private MicrosRange offset = MicrosRange.ZERO;
+	/** The offset by all replies. A reply that contradicts it shows a step. */
+	private MicrosRange estimatedOffset = MicrosRange.ZERO;
 
 	/**
 	 * The offset according to the last reply alone. This wider range includes steps that
 	 * its round trip may hide.
 	 */
-	private MicrosRange observed = MicrosRange.ZERO;
+	private MicrosRange lastOffset = MicrosRange.ZERO;
 
-	/** The offset when this clock was last accepted. */
-	private MicrosRange accepted = MicrosRange.ZERO;
+	/** The estimate when this clock was last accepted. The shift counts from here. */
+	private MicrosRange acceptedOffset = MicrosRange.ZERO;
 
 	/** When this clock was last accepted, by the monotonic clock in us. */
 	private long acceptedAt;
@@ -106,23 +106,23 @@ public final class ObservedClock {
 		if (!hasSteppedSince(received - CALM_NANOS)) {
 			this.recentSteps = 0;
 		}
-		this.observed = new MicrosRange(time - micros(received) - 1, time - micros(sent) + 1);
+		this.lastOffset = new MicrosRange(time - micros(received) - 1, time - micros(sent) + 1);
 		if (this.lastSent == null) {
-			this.offset = this.observed;
+			this.estimatedOffset = this.lastOffset;
 			this.lastSent = micros(sent);
 			accept();
 			this.unchecked = true;
 		}
 		else {
-			MicrosRange expected = this.offset.widen(drift(this.lastSent, micros(received)));
-			long gap = expected.gapTo(this.observed);
+			MicrosRange expected = this.estimatedOffset.widen(drift(this.lastSent, micros(received)));
+			long gap = expected.gapTo(this.lastOffset);
 			boolean stepped = Math.abs(gap) > TOLERATED_MICROS;
 			if (stepped) {
 				recordStep(gap, received);
 			}
 			// a reply that is read late shows little of a step: the next one shows the
 			// rest, compared with what was known before
-			this.offset = stepped ? this.observed : this.observed.clampTo(expected);
+			this.estimatedOffset = stepped ? this.lastOffset : this.lastOffset.clampTo(expected);
 		}
 		this.lastSent = micros(sent);
 	}
@@ -184,7 +184,7 @@ public final class ObservedClock {
 	 */
 	public MicrosRange shift() {
 		long drift = (this.lastSent != null) ? drift(this.acceptedAt, this.lastSent) : 0;
-		return withDrift(this.observed.minus(this.accepted)).widen(drift);
+		return withDrift(this.lastOffset.minus(this.acceptedOffset)).widen(drift);
 	}
 
 	// clocks drift apart during a suspension, too: each by half of the maximum
@@ -233,7 +233,7 @@ public final class ObservedClock {
 	 * Forget the steps so far, and compare further replies with the current offset.
 	 */
 	public void accept() {
-		this.accepted = this.offset;
+		this.acceptedOffset = this.estimatedOffset;
 		this.acceptedAt = (this.lastSent != null) ? this.lastSent : 0;
 		this.unchecked = false;
 		this.missedSuspension = false;
@@ -253,8 +253,8 @@ public final class ObservedClock {
 		}
 		if (this.lastSent != null) {
 			// replies during the suspension are less accurate
-			this.offset = this.observed
-				.clampTo(this.accepted.plus(withDrift(suspension)).widen(drift(this.acceptedAt, this.lastSent)));
+			this.estimatedOffset = this.lastOffset
+				.clampTo(this.acceptedOffset.plus(withDrift(suspension)).widen(drift(this.acceptedAt, this.lastSent)));
 		}
 		accept();
 	}
@@ -267,7 +267,7 @@ public final class ObservedClock {
 	public void expect(MicrosRange suspension) {
 		this.missedSuspension |= !suspension.equals(MicrosRange.ZERO);
 		MicrosRange possible = withDrift(suspension);
-		this.accepted = this.accepted.plus(possible);
+		this.acceptedOffset = this.acceptedOffset.plus(possible);
 		this.forward -= possible.forward();
 		this.backward -= possible.backward();
 	}
@@ -281,7 +281,7 @@ public final class ObservedClock {
 	public @Nullable Long at(long now) {
 		boolean recent = (this.lastSent != null && micros(now) - this.lastSent <= MAX_SILENCE_MICROS);
 		boolean outdated = this.missedSuspension && !isExplainedBy(MicrosRange.ZERO);
-		return (recent && !outdated) ? micros(now) + this.offset.middle() : null;
+		return (recent && !outdated) ? micros(now) + this.estimatedOffset.middle() : null;
 	}
 
 }

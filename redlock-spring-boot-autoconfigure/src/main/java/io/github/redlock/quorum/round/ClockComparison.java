@@ -16,6 +16,7 @@
 
 package io.github.redlock.quorum.round;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -31,32 +32,26 @@ import io.github.redlock.quorum.time.Moment;
 
 /**
  * Finds out whose clock was set. If the machine of this process was suspended, its
- * monotonic clock stood still, and all wall clocks seem to have made the same step. The
- * poll that first reveals a step is discarded, since a suspension may have interrupted
- * it. The others are assessed in three phases:
+ * monotonic clock stood still, and all wall clocks seem to have made the same step. Each
+ * poll answers two questions:
  * <ol>
- * <li>The shift that most clocks have in common is taken for the suspension, which is
- * usually zero.
- * <li>The leases of this process age by as much of it as its wall clock has missed. If it
- * remains unproven, they age by the longest possible one.
- * <li>Masters whose clocks show another shift are put into quarantine. Unless a majority
- * proves the suspension, this waits for all masters that may still reply.
+ * <li>Have the clocks of a majority moved forward? Then the leases of this process age by
+ * that time. This is safe whatever the cause, so it waits for nothing.
+ * <li>Which masters must be put into quarantine? The shift that most clocks have in
+ * common is taken for the suspension, usually zero, and any other shift for a fault. This
+ * can be wrong, so it waits for a poll that no suspension has interrupted. Unless a
+ * majority proves the suspension, it also waits for all masters that may still reply.
  * </ol>
  */
 final class ClockComparison {
 
-	/**
-	 * A shorter pause does not matter, since locks outlive their leases on the masters.
-	 */
-	private static final long ACCURACY_MICROS = 10_000;
-
 	private final Quorum quorum;
 
-	/**
-	 * The time by which leases age: the monotonic clock, plus what the wall clock of this
-	 * process has gained on it, plus what {@link #ageLeases} has added.
-	 */
+	/** The wall clock of this process, without its steps back. */
 	private final ObservedClock local = new ObservedClock();
+
+	/** By how much leases have aged since the clocks were last accepted, in us. */
+	private long aged;
 
 	ClockComparison(Quorum quorum) {
 		this.quorum = quorum;
@@ -74,7 +69,7 @@ final class ClockComparison {
 
 	private Moment readLocal() {
 		Moment now = this.quorum.clocks().now();
-		this.local.replied(now.nanos(), now.nanos(), TimeUnit.NANOSECONDS.toMicros(now.steadyNanos()));
+		this.local.replied(now.nanos(), now.nanos(), TimeUnit.NANOSECONDS.toMicros(now.nanos() + now.wallGain()));
 		return now;
 	}
 
@@ -85,23 +80,27 @@ final class ClockComparison {
 	 */
 	void compare(Replies replies, Moment asked) {
 		readLocal();
+		List<ObservedClock> all = clocksOf(this.quorum.masters());
+		if (isMajority(all, (clock) -> clock.shift().min() > 0)) {
+			ageLeases(all);
+		}
 		List<Master> answered = replies.masters(AcquireReply::showsState);
 		if (answered.size() < this.quorum.majority() || isSuspensionPossibleSince(asked)) {
 			return;
 		}
-		List<ObservedClock> clocks = answered.stream().map((master) -> master.votingRight().clock()).toList();
+		List<ObservedClock> clocks = clocksOf(answered);
 		MicrosRange suspension = estimateSuspension(clocks);
 		if (isProven(suspension, clocks)) {
-			ageLeases(suspension.max());
 			acceptOrQuarantine(answered, suspension);
 		}
-		else if (replies.count(ClockComparison::mayStillReply) > 0) {
-			ageLeases(suspension.max());
-		}
-		else {
-			ageLeases(longestPossibleSuspension(clocks));
+		else if (replies.count(ClockComparison::mayStillReply) == 0) {
+			ageLeases(clocks);
 			acceptOrQuarantine(answered, suspension);
 		}
+	}
+
+	private static List<ObservedClock> clocksOf(List<Master> masters) {
+		return masters.stream().map((master) -> master.votingRight().clock()).toList();
 	}
 
 	// replies may then predate the suspension; MasterWatch polls again after each step
@@ -118,26 +117,22 @@ final class ClockComparison {
 	}
 
 	private boolean isMajority(List<ObservedClock> clocks, Predicate<ObservedClock> condition) {
-		return clocks.stream().filter(condition).count() >= this.quorum.majority();
+		return count(clocks, condition) >= this.quorum.majority();
 	}
 
-	// a majority of the clocks, and thus a correct one, has moved no further
-	private long longestPossibleSuspension(List<ObservedClock> clocks) {
-		return clocks.stream().map((clock) -> clock.shift().max()).sorted().toList().get(this.quorum.majority() - 1);
+	private static long count(List<ObservedClock> clocks, Predicate<ObservedClock> condition) {
+		return clocks.stream().filter(condition).count();
 	}
 
 	/**
-	 * Let the leases of this process expire earlier if its wall clock has missed a part
-	 * of the suspension. That is safe even if this process was not suspended, and the
-	 * clocks of the masters were set instead. The local clock shows the added time as a
-	 * shift, so that no suspension is counted twice.
+	 * Let the leases of this process age by the longest suspension that is possible: a
+	 * majority of the clocks, and thus a correct one, has moved no further.
 	 */
-	private void ageLeases(long suspensionMicros) {
-		long uncounted = suspensionMicros - this.local.shift().max();
-		if (uncounted > ACCURACY_MICROS) {
-			this.quorum.clocks().advance(uncounted);
-			readLocal();
-		}
+	private void ageLeases(List<ObservedClock> clocks) {
+		List<Long> ascending = clocks.stream().map((clock) -> clock.shift().max()).sorted().toList();
+		long suspension = Math.max(this.aged, ascending.get(this.quorum.majority() - 1));
+		this.quorum.clocks().addMasterGain(suspension - this.aged);
+		this.aged = suspension;
 	}
 
 	private void acceptOrQuarantine(List<Master> answered, MicrosRange suspension) {
@@ -157,6 +152,7 @@ final class ClockComparison {
 			}
 		}
 		this.local.accept();
+		this.aged = 0;
 	}
 
 	private static boolean mayStillReply(AcquireReply reply) {
@@ -183,21 +179,19 @@ final class ClockComparison {
 	}
 
 	/**
-	 * Return the shift that most clocks have in common, as in Marzullo's algorithm. The
-	 * shifts of a majority, and thus of a correct clock, must reach at least that far.
-	 * The local clock only breaks a tie, since a faulty master may share it.
+	 * Return the shift that most clocks have in common, as in Marzullo's algorithm: where
+	 * most ranges overlap, one of them begins. The local clock only breaks a tie, since a
+	 * faulty master may share it. Zero wins any further tie.
 	 */
 	private long mostCommonShift(List<ObservedClock> clocks) {
-		List<MicrosRange> shifts = clocks.stream().map(ObservedClock::shift).toList();
-		return Stream.concat(shifts.stream(), Stream.of(this.local.shift()))
-			.map(MicrosRange::min)
+		Comparator<Long> byAgreement = Comparator
+			.comparing((Long shift) -> count(clocks, (clock) -> clock.shift().contains(shift)))
+			.thenComparing(this.local.shift()::contains);
+		return Stream.concat(clocks.stream(), Stream.of(this.local))
+			.map((clock) -> clock.shift().min())
+			// a majority, and thus a correct clock, must have moved at least that far
 			.filter((shift) -> isMajority(clocks, (clock) -> clock.shift().reaches(shift)))
-			.reduce(0L, (best, next) -> (votes(shifts, next) > votes(shifts, best)) ? next : best);
-	}
-
-	private long votes(List<MicrosRange> masters, long shift) {
-		long tieBreak = this.local.shift().contains(shift) ? 1 : 0;
-		return 2 * masters.stream().filter((master) -> master.contains(shift)).count() + tieBreak;
+			.reduce(0L, (best, next) -> (byAgreement.compare(next, best) > 0) ? next : best);
 	}
 
 }

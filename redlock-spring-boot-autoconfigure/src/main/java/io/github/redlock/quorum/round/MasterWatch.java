@@ -94,7 +94,7 @@ public final class MasterWatch {
 	 * can be admitted without delay
 	 * @return a future that completes once waiting for that is no longer worthwhile
 	 */
-	public CompletableFuture<@Nullable Void> installed(boolean neverUsed) {
+	public CompletableFuture<@Nullable Void> whenAdmitted(boolean neverUsed) {
 		if (neverUsed) {
 			this.settling = Duration.ZERO;
 			pollAfter(Duration.ZERO);

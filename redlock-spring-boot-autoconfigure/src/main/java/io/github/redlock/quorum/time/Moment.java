@@ -22,12 +22,18 @@ import java.time.Duration;
  * A point in time, read from {@link SteadyClocks}.
  *
  * @param nanos the monotonic clock, in nanoseconds
- * @param steadyNanos the same, plus the time that the monotonic clock has skipped
+ * @param wallGain how much the wall clock has gained on it so far, in nanoseconds
+ * @param masterGain the same for the clocks of a majority of the masters
  */
-public record Moment(long nanos, long steadyNanos) {
+public record Moment(long nanos, long wallGain, long masterGain) {
 
+	/**
+	 * Return the elapsed time by the clock that has advanced most. The gains are not
+	 * added up, since both may show the same suspension.
+	 */
 	public Duration until(Moment later) {
-		return Duration.ofNanos(later.steadyNanos - this.steadyNanos);
+		long gain = Math.max(later.wallGain - this.wallGain, later.masterGain - this.masterGain);
+		return Duration.ofNanos(later.nanos - this.nanos + gain);
 	}
 
 }

@@ -17,10 +17,10 @@
 package io.github.redlock.quorum.time;
 
 /**
- * Measures elapsed time, including suspensions of the machine. It follows the monotonic
- * clock, and adds the time that this clock has skipped: each gain of the wall clock, as
- * after a suspension. What has expired by one reading has therefore expired by all later
- * ones, even if the wall clock is set back. Thread-safe.
+ * Measures elapsed time, including suspensions of the machine. The monotonic clock misses
+ * them, so each {@link Moment} also records what the wall clock and the clocks of the
+ * masters have gained on it. Gains are never taken back: what has expired by one reading
+ * has expired by all later ones, even if a clock is set back. Thread-safe.
  */
 public final class SteadyClocks implements Clocks {
 
@@ -32,8 +32,11 @@ public final class SteadyClocks implements Clocks {
 	/** The wall clock less the monotonic clock, in nanoseconds. Guarded by this. */
 	private long offset;
 
-	/** The time that the monotonic clock has skipped, in nanoseconds. Guarded by this. */
-	private long skipped;
+	/** Guarded by this. */
+	private long wallGain;
+
+	/** Guarded by this. */
+	private long masterGain;
 
 	public SteadyClocks(Clocks clocks) {
 		this.clocks = clocks;
@@ -54,11 +57,11 @@ public final class SteadyClocks implements Clocks {
 	}
 
 	/**
-	 * Count time during which neither clock was running, since the virtual machine was
-	 * paused.
+	 * Count time that the clocks of the masters have gained. Only they run while a
+	 * virtual machine is paused.
 	 */
-	public synchronized void advance(long micros) {
-		this.skipped += micros * 1000;
+	public synchronized void addMasterGain(long micros) {
+		this.masterGain += micros * 1000;
 	}
 
 	public synchronized Moment now() {
@@ -68,14 +71,14 @@ public final class SteadyClocks implements Clocks {
 		long after = nanoTime();
 		long gain = wall - after - this.offset;
 		if (gain > 0) {
-			this.skipped += gain;
+			this.wallGain += gain;
 			this.offset += gain;
 		}
 		else if (wall - before - this.offset < -MAX_LAG_NANOS) {
 			// it was set back, which must not hide the next suspension
 			this.offset = wall - after;
 		}
-		return new Moment(after, after + this.skipped);
+		return new Moment(after, this.wallGain, this.masterGain);
 	}
 
 }

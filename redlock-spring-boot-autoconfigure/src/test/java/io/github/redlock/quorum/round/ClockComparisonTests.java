@@ -332,7 +332,38 @@ class ClockComparisonTests implements Clocks {
 		pass(1200);
 		deliver.run();
 		compare(asked, 0, 1);
+		assertThat(compare(0, 1)).isEmpty();
 		assertThat(before.until(this.quorum.clocks().now())).isGreaterThan(Duration.ofMillis(990 + 1200));
+	}
+
+	@Test
+	void countsAPauseAsSoonAsAMajorityHasShownItInAnyPoll() {
+		Moment before = this.quorum.clocks().now();
+		pauseVirtualMachine(10);
+		ask(0);
+		Moment asked = this.comparison.begin();
+		ask(1);
+		compare(asked, 1);
+		assertThat(before.until(this.quorum.clocks().now())).isBetween(Duration.ofSeconds(10), Duration.ofSeconds(11));
+	}
+
+	@Test
+	void countsAPauseThatFollowsAStepOfTheWallClock() {
+		this.secondsAhead = 60;
+		Moment renewed = this.quorum.clocks().now();
+		pauseVirtualMachine(10);
+		assertThat(compare(0, 1, 2)).isEmpty();
+		assertThat(renewed.until(this.quorum.clocks().now())).isBetween(Duration.ofSeconds(10), Duration.ofSeconds(11));
+	}
+
+	@Test
+	void doesNotCountAPauseAgainWhenTheWallClockIsCorrected() {
+		Moment before = this.quorum.clocks().now();
+		pauseVirtualMachine(10);
+		assertThat(compare(0, 1, 2)).isEmpty();
+		this.secondsAhead = 0;
+		assertThat(compare(0, 1, 2)).isEmpty();
+		assertThat(before.until(this.quorum.clocks().now())).isBetween(Duration.ofSeconds(10), Duration.ofSeconds(11));
 	}
 
 	@Test
@@ -340,8 +371,8 @@ class ClockComparisonTests implements Clocks {
 		Moment before = this.quorum.clocks().now();
 		suspend(Duration.ofSeconds(600));
 		assertThat(compare(0, 1, 2)).isEmpty();
-		assertThat(before.until(this.quorum.clocks().now())).isBetween(Duration.ofSeconds(599),
-				Duration.ofSeconds(601));
+		assertThat(before.until(this.quorum.clocks().now())).isBetween(Duration.ofSeconds(600),
+				Duration.ofSeconds(604));
 	}
 
 	@Test
