@@ -133,9 +133,11 @@ local function voting(time)
     own_end = math.min(own_end, now + quarantine * 1000)
     local left = own_end - now
     if agreed_time ~= '0' then
-      -- the process that has begun the quarantine may not have known this time
-      agreed_end = math.min(tonumber(agreed_end) or agreed_time + left, agreed_time + quarantine * 1000)
-      left = math.max(left, agreed_end - agreed_time)
+      -- The caller's time is outdated if it was suspended, or its request was delayed. So each caller may postpone this end, but it
+      -- moves closer only if this master's clock has gone back, too.
+      agreed_end = math.max(tonumber(agreed_end) or 0, agreed_time + left)
+      agreed_end = math.min(agreed_end, math.max(agreed_time, now) + quarantine * 1000)
+      left = math.max(left, math.min(agreed_end - agreed_time, quarantine * 1000))
       agreed_end = string.format('%.0f', agreed_end)
     elseif agreed_end ~= '' then
       -- at least 1 ms, since the caller does not know whether the quarantine is over

@@ -497,9 +497,9 @@ final class SimulatedMaster {
 		this.recoveryEnd = Math.min(this.recoveryEnd, now + this.quarantineMicros);
 		long left = this.recoveryEnd - now;
 		if (this.agreedTime != 0) {
-			long end = (this.agreedEnd != 0) ? this.agreedEnd : this.agreedTime + left;
-			this.agreedEnd = Math.min(end, this.agreedTime + this.quarantineMicros);
-			left = Math.max(left, this.agreedEnd - this.agreedTime);
+			long end = Math.max(this.agreedEnd, this.agreedTime + left);
+			this.agreedEnd = Math.min(end, Math.max(this.agreedTime, now) + this.quarantineMicros);
+			left = Math.max(left, Math.min(this.agreedEnd - this.agreedTime, this.quarantineMicros));
 		}
 		else if (this.agreedEnd != 0) {
 			left = Math.max(left, 1);
