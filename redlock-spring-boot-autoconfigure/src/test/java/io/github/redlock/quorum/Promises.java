@@ -225,7 +225,7 @@ final class Promises {
 		if (valid) {
 			work.lastValid = now;
 		}
-		else if (this.ends.get(lease) == End.LOST || now - work.client.lastPauseNoticed() <= NOTIFICATION_TIME) {
+		else if (this.ends.get(lease) == End.LOST || now - work.client.ageKnownAt(lease) <= NOTIFICATION_TIME) {
 			return;
 		}
 		if (!work.client.mayMisjudge(lease) && !isKept(lease, work.client.masters())) {

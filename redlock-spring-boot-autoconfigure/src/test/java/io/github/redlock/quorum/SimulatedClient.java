@@ -48,8 +48,10 @@ final class SimulatedClient implements Clocks, Timer {
 	/** A lock whose acquire arrived twice may remain until its lease expires. */
 	private static final Duration LONGEST_OBSTACLE = Simulation.MAX_LEASE.plusSeconds(1);
 
-	/** A poll may wait this long for the masters that do not reply. */
-	private static final long POLL_TIME = 2 * Simulation.SETTINGS.nodeTimeout().toNanos();
+	/** A poll waits for all masters, and for the messages ahead of it. */
+	private static final long POLL_TIME = 5 * Simulation.SETTINGS.nodeTimeout().toNanos();
+
+	private static final long LONG_AGO = Long.MIN_VALUE / 2;
 
 	private final QuorumLocks locks;
 
@@ -76,11 +78,19 @@ final class SimulatedClient implements Clocks, Timer {
 	/** Whether its machine is suspended, rather than its wall clock set. */
 	private final boolean sleeps;
 
-	/** Whether its wall clock then stops, too, as in a paused virtual machine. */
+	/** Whether its wall clock often stops, too, as in a paused virtual machine. */
 	private final boolean freezes;
+
+	/** Whether both clocks are stopped now. */
+	private boolean frozen;
 
 	/** The monotonic clock when both clocks last stopped. */
 	private long frozenAt = Long.MIN_VALUE;
+
+	private long frozenNanos;
+
+	/** The part of that time by which NTP has set the wall clock forward since. */
+	private long correctedNanos;
 
 	private long wallOffsetMicros;
 
@@ -203,12 +213,8 @@ final class SimulatedClient implements Clocks, Timer {
 	}
 
 	private long monotonic() {
-		return (long) (timeWithoutSleep() * this.rate);
-	}
-
-	private long timeWithoutSleep() {
 		long sleeping = (this.sleeps && this.paused) ? trueTime() - this.pausedSince : 0;
-		return trueTime() - this.sleptNanos - sleeping;
+		return (long) ((trueTime() - this.sleptNanos - sleeping) * this.rate);
 	}
 
 	@Override
@@ -217,7 +223,7 @@ final class SimulatedClient implements Clocks, Timer {
 		if (this.bug == PlantedBug.MONOTONIC_CLOCK_ONLY) {
 			return 0;
 		}
-		long time = this.freezes ? timeWithoutSleep() : trueTime();
+		long time = (this.frozen ? this.pausedSince : trueTime()) - this.frozenNanos + this.correctedNanos;
 		return (long) (time / 1000 * this.rate) + 1_700_000_000_000_000L + this.wallOffsetMicros;
 	}
 
@@ -256,8 +262,7 @@ final class SimulatedClient implements Clocks, Timer {
 			this.wallOffsetMicros = this.world.between(-5_000_000, 5_000_000);
 		}
 		else if (this.freezes && this.world.chance(0.3)) {
-			// NTP corrects the wall clock
-			this.wallOffsetMicros = this.sleptNanos / 1000;
+			this.correctedNanos = this.frozenNanos;
 		}
 		else if (this.world.chance(0.5)) {
 			this.pauseAtReading = 1 + this.world.random.nextInt(20);
@@ -298,14 +303,20 @@ final class SimulatedClient implements Clocks, Timer {
 		this.paused = true;
 		this.pausedSince = this.world.now();
 		this.pausedNanos += nanos;
-		if (this.freezes) {
+		this.frozen = this.freezes && this.world.chance(0.7);
+		boolean unnoticed = this.frozenNanos > 0 && this.pausedSince <= pauseShownAt();
+		if (this.frozen) {
 			this.frozenAt = monotonic();
+		}
+		if (this.frozen || unnoticed) {
 			this.nodes.forEach((node) -> node.awaitTimeAfter(this.pausedSince + nanos));
 		}
 		this.pauses.add(new Pause(this.pausedSince, this.pausedSince + nanos));
 		this.world.after(nanos, () -> {
 			this.paused = false;
 			this.sleptNanos += this.sleeps ? nanos : 0;
+			this.frozenNanos += this.frozen ? nanos : 0;
+			this.frozen = false;
 			List<Runnable> waiting = List.copyOf(this.whenResumed);
 			this.whenResumed.clear();
 			waiting.forEach((code) -> this.world.after(0, () -> run(code)));
@@ -319,7 +330,7 @@ final class SimulatedClient implements Clocks, Timer {
 	 * and the masters have yet to show for how long
 	 */
 	boolean mayMisjudge(HeldLease lease) {
-		return lease.grant().validSince().nanos() <= this.frozenAt && trueTime() <= lastPauseNoticed();
+		return trueTime() <= ageShownAt(lease);
 	}
 
 	void requests(LockRequest request) {
@@ -360,17 +371,20 @@ final class SimulatedClient implements Clocks, Timer {
 	}
 
 	/**
-	 * Return by when this process must know how long its last pause was. If both of its
-	 * clocks have stopped, a majority of the masters has to show that.
+	 * Return by when this process must know how old a lease is, despite its pauses.
+	 * @param lease a lease of this process
 	 * @return the true time, far in the future while too few masters have replied
 	 */
-	long lastPauseNoticed() {
-		if (this.pauses.isEmpty()) {
-			return Long.MIN_VALUE / 2;
-		}
-		if (!this.freezes) {
-			return this.pauses.get(this.pauses.size() - 1).end;
-		}
+	long ageKnownAt(HeldLease lease) {
+		long resumed = this.pauses.isEmpty() ? LONG_AGO : this.pauses.get(this.pauses.size() - 1).end;
+		return Math.max(resumed, ageShownAt(lease));
+	}
+
+	private long ageShownAt(HeldLease lease) {
+		return (lease.grant().validSince().nanos() <= this.frozenAt) ? pauseShownAt() : LONG_AGO;
+	}
+
+	private long pauseShownAt() {
 		long[] replies = this.nodes.stream().mapToLong(SimulatedNode::timeShownAt).sorted().toArray();
 		return replies[majority(null) - 1] + POLL_TIME;
 	}
@@ -380,7 +394,7 @@ final class SimulatedClient implements Clocks, Timer {
 	 * @return nanoseconds
 	 */
 	long frozenNanos() {
-		return this.freezes ? this.sleptNanos : 0;
+		return this.frozenNanos;
 	}
 
 	boolean hasPaused() {

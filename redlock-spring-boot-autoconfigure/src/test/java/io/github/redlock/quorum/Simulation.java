@@ -228,7 +228,7 @@ final class Simulation {
 		/** The clock of one master is set before many of its commands, or before all. */
 		ERRATIC_CLOCK,
 
-		/** Both clocks of most processes stop while they pause. */
+		/** In many pauses, both clocks of the process stop. */
 		PAUSED_MACHINES,
 
 		/** Every other process lists one additional master. */

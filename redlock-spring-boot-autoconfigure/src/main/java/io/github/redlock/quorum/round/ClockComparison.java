@@ -35,12 +35,13 @@ import io.github.redlock.quorum.time.Moment;
  * monotonic clock stood still, and all wall clocks seem to have made the same step. Each
  * poll answers two questions:
  * <ol>
- * <li>Have the clocks of a majority moved forward? Then the leases of this process age by
- * that time. This is safe whatever the cause, so it waits for nothing.
- * <li>Which masters must be put into quarantine? The shift that most clocks have in
- * common is taken for the suspension, usually zero, and any other shift for a fault. This
- * can be wrong, so it waits for a poll that no suspension has interrupted. Unless a
- * majority proves the suspension, it also waits for all masters that may still reply.
+ * <li>How long was the suspension? It is the shift that most clocks have in common,
+ * usually zero. Leases age by it at once, which is safe even if those clocks were set
+ * instead.
+ * <li>Which masters show another shift? They are put into quarantine. A wrong verdict
+ * costs a vote, so this waits for a poll that no suspension has interrupted. Unless a
+ * majority proves the suspension, it also waits for all masters that may still reply. If
+ * the doubt remains, leases age by the longest possible suspension.
  * </ol>
  */
 final class ClockComparison {
@@ -80,27 +81,28 @@ final class ClockComparison {
 	 */
 	void compare(Replies replies, Moment asked) {
 		readLocal();
-		List<ObservedClock> all = clocksOf(this.quorum.masters());
-		if (isMajority(all, (clock) -> clock.shift().min() > 0)) {
-			ageLeases(all);
-		}
 		List<Master> answered = replies.masters(AcquireReply::showsState);
+		List<ObservedClock> witnesses = clocksOf(
+				(master) -> answered.contains(master) || master.votingRight().clock().hasStepped());
+		if (witnesses.size() >= this.quorum.majority()) {
+			ageLeases(estimateSuspension(witnesses).max());
+		}
 		if (answered.size() < this.quorum.majority() || isSuspensionPossibleSince(asked)) {
 			return;
 		}
-		List<ObservedClock> clocks = clocksOf(answered);
+		List<ObservedClock> clocks = clocksOf(answered::contains);
 		MicrosRange suspension = estimateSuspension(clocks);
 		if (isProven(suspension, clocks)) {
 			acceptOrQuarantine(answered, suspension);
 		}
 		else if (replies.count(ClockComparison::mayStillReply) == 0) {
-			ageLeases(clocks);
+			ageLeases(longestPossibleSuspension(clocks));
 			acceptOrQuarantine(answered, suspension);
 		}
 	}
 
-	private static List<ObservedClock> clocksOf(List<Master> masters) {
-		return masters.stream().map((master) -> master.votingRight().clock()).toList();
+	private List<ObservedClock> clocksOf(Predicate<Master> condition) {
+		return this.quorum.masters().stream().filter(condition).map((master) -> master.votingRight().clock()).toList();
 	}
 
 	// replies may then predate the suspension; MasterWatch polls again after each step
@@ -124,15 +126,17 @@ final class ClockComparison {
 		return clocks.stream().filter(condition).count();
 	}
 
-	/**
-	 * Let the leases of this process age by the longest suspension that is possible: a
-	 * majority of the clocks, and thus a correct one, has moved no further.
-	 */
-	private void ageLeases(List<ObservedClock> clocks) {
-		List<Long> ascending = clocks.stream().map((clock) -> clock.shift().max()).sorted().toList();
-		long suspension = Math.max(this.aged, ascending.get(this.quorum.majority() - 1));
-		this.quorum.clocks().addMasterGain(suspension - this.aged);
-		this.aged = suspension;
+	// a majority of the clocks, and thus a correct one, has moved no further
+	private long longestPossibleSuspension(List<ObservedClock> clocks) {
+		return clocks.stream().map((clock) -> clock.shift().max()).sorted().toList().get(this.quorum.majority() - 1);
+	}
+
+	// each poll shows the suspension again until the clocks are accepted
+	private void ageLeases(long suspensionMicros) {
+		if (suspensionMicros > this.aged) {
+			this.quorum.clocks().addMasterGain(suspensionMicros - this.aged);
+			this.aged = suspensionMicros;
+		}
 	}
 
 	private void acceptOrQuarantine(List<Master> answered, MicrosRange suspension) {

@@ -28,12 +28,15 @@ import java.time.Duration;
 public record Moment(long nanos, long wallGain, long masterGain) {
 
 	/**
-	 * Return the elapsed time by the clock that has advanced most. The gains are not
-	 * added up, since both may show the same suspension.
+	 * Return the elapsed time, including both gains. A suspension that both show counts
+	 * twice, which is safe: they might as well show two separate events.
 	 */
 	public Duration until(Moment later) {
-		long gain = Math.max(later.wallGain - this.wallGain, later.masterGain - this.masterGain);
-		return Duration.ofNanos(later.nanos - this.nanos + gain);
+		return Duration.ofNanos(later.total() - total());
+	}
+
+	private long total() {
+		return this.nanos + this.wallGain + this.masterGain;
 	}
 
 }
