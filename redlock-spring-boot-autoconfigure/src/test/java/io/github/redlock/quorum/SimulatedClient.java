@@ -48,11 +48,6 @@ final class SimulatedClient implements Clocks, Timer {
 	/** A lock whose acquire arrived twice may remain until its lease expires. */
 	private static final Duration LONGEST_OBSTACLE = Simulation.MAX_LEASE.plusSeconds(1);
 
-	/** A poll waits for all masters, and for the messages ahead of it. */
-	private static final long POLL_TIME = 5 * Simulation.SETTINGS.nodeTimeout().toNanos();
-
-	private static final long LONG_AGO = Long.MIN_VALUE / 2;
-
 	private final QuorumLocks locks;
 
 	private final RoundLimiter limiter;
@@ -81,11 +76,10 @@ final class SimulatedClient implements Clocks, Timer {
 	/** Whether its wall clock often stops, too, as in a paused virtual machine. */
 	private final boolean freezes;
 
+	private final FrozenClocks frozenClocks;
+
 	/** Whether both clocks are stopped now. */
 	private boolean frozen;
-
-	/** The monotonic clock when both clocks last stopped. */
-	private long frozenAt = Long.MIN_VALUE;
 
 	private long frozenNanos;
 
@@ -133,6 +127,7 @@ final class SimulatedClient implements Clocks, Timer {
 			.mapToObj((i) -> new SimulatedNode(world, this, masters.get(i), "master-" + i,
 					!simulation.setting().hasFaults(), bug))
 			.toList();
+		this.frozenClocks = new FrozenClocks(this.nodes);
 		Quorum right = Quorum.of(this.nodes, Simulation.SETTINGS, this, new EventLoop(Runnable::run, this),
 				QuorumObserver.NONE);
 		this.limiter = right.limiter();
@@ -304,12 +299,11 @@ final class SimulatedClient implements Clocks, Timer {
 		this.pausedSince = this.world.now();
 		this.pausedNanos += nanos;
 		this.frozen = this.freezes && this.world.chance(0.7);
-		boolean unnoticed = this.frozenNanos > 0 && this.pausedSince <= pauseShownAt();
 		if (this.frozen) {
-			this.frozenAt = monotonic();
+			this.frozenClocks.freeze(monotonic(), this.pausedSince + nanos);
 		}
-		if (this.frozen || unnoticed) {
-			this.nodes.forEach((node) -> node.awaitTimeAfter(this.pausedSince + nanos));
+		else {
+			this.frozenClocks.pause(this.pausedSince, this.pausedSince + nanos);
 		}
 		this.pauses.add(new Pause(this.pausedSince, this.pausedSince + nanos));
 		this.world.after(nanos, () -> {
@@ -330,7 +324,7 @@ final class SimulatedClient implements Clocks, Timer {
 	 * and the masters have yet to show for how long
 	 */
 	boolean mayMisjudge(HeldLease lease) {
-		return trueTime() <= ageShownAt(lease);
+		return trueTime() <= this.frozenClocks.misjudgesUntil(lease);
 	}
 
 	void requests(LockRequest request) {
@@ -376,17 +370,12 @@ final class SimulatedClient implements Clocks, Timer {
 	 * @return the true time, far in the future while too few masters have replied
 	 */
 	long ageKnownAt(HeldLease lease) {
-		long resumed = this.pauses.isEmpty() ? LONG_AGO : this.pauses.get(this.pauses.size() - 1).end;
-		return Math.max(resumed, ageShownAt(lease));
+		long resumed = this.pauses.isEmpty() ? FrozenClocks.LONG_AGO : this.pauses.get(this.pauses.size() - 1).end;
+		return Math.max(resumed, this.frozenClocks.misjudgesUntil(lease));
 	}
 
-	private long ageShownAt(HeldLease lease) {
-		return (lease.grant().validSince().nanos() <= this.frozenAt) ? pauseShownAt() : LONG_AGO;
-	}
-
-	private long pauseShownAt() {
-		long[] replies = this.nodes.stream().mapToLong(SimulatedNode::timeShownAt).sorted().toArray();
-		return replies[majority(null) - 1] + POLL_TIME;
+	FrozenClocks frozenClocks() {
+		return this.frozenClocks;
 	}
 
 	/**

@@ -48,8 +48,6 @@ final class SimulatedNode implements LockNode {
 	/** What a reliable network adds to the distance of a process at most. */
 	static final long MAX_JITTER = 3 * SimulatedWorld.MILLIS;
 
-	private static final long NEVER = Long.MAX_VALUE / 2;
-
 	private final SimulatedWorld world;
 
 	private final SimulatedClient client;
@@ -75,13 +73,6 @@ final class SimulatedNode implements LockNode {
 
 	/** Whether the clock of the master is known well enough to detect a step. */
 	private boolean repliedInTime;
-
-	/**
-	 * The true time at which the clocks of the client continued after they had stopped.
-	 */
-	private long timeAwaitedAfter = NEVER;
-
-	private long timeShownAt = NEVER;
 
 	private long lastArrival;
 
@@ -140,7 +131,18 @@ final class SimulatedNode implements LockNode {
 
 	@Override
 	public CompletionStage<TimedReply> inspect(List<String> keys) {
-		return send(timed(() -> this.master.inspect(keys)));
+		long sent = this.client.trueTime();
+		CompletionStage<TimedReply> reply = send(timed(() -> this.master.inspect(keys)));
+		reply.thenRun(() -> {
+			if (isInTime(sent) && !this.master.wasClockEverSet()) {
+				this.client.frozenClocks().replied(this, sent, this.client.trueTime());
+			}
+		});
+		return reply;
+	}
+
+	private boolean isInTime(long sent) {
+		return this.client.trueTime() - sent < Simulation.SETTINGS.nodeTimeout().toNanos();
 	}
 
 	private Supplier<TimedReply> timed(Supplier<AcquireReply> command) {
@@ -166,25 +168,6 @@ final class SimulatedNode implements LockNode {
 	 */
 	boolean hasReplied() {
 		return this.repliedInTime;
-	}
-
-	/**
-	 * Record that both clocks of the client stop. The master can show for how long only
-	 * if the client already knows its clock.
-	 * @param end the true time at which they continue
-	 */
-	void awaitTimeAfter(long end) {
-		this.timeAwaitedAfter = this.repliedInTime ? end : NEVER;
-		this.timeShownAt = NEVER;
-	}
-
-	/**
-	 * Return when a timely reply from a correct clock first showed the length of that
-	 * pause.
-	 * @return the true time, far in the future if none has
-	 */
-	long timeShownAt() {
-		return this.timeShownAt;
 	}
 
 	@Override
@@ -351,20 +334,10 @@ final class SimulatedNode implements LockNode {
 		return () -> {
 			if (value instanceof TimedReply) {
 				this.replied = true;
-				recordTime(sent);
+				this.repliedInTime |= isInTime(sent);
 			}
 			answer.complete(value);
 		};
-	}
-
-	private void recordTime(long sent) {
-		long now = this.client.trueTime();
-		if (now - sent < Simulation.SETTINGS.nodeTimeout().toNanos()) {
-			this.repliedInTime = true;
-			if (sent >= this.timeAwaitedAfter && !this.master.wasClockEverSet()) {
-				this.timeShownAt = Math.min(this.timeShownAt, now);
-			}
-		}
 	}
 
 	private void answer(Runnable answer, boolean lost) {

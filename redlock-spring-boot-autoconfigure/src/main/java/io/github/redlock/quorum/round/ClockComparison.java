@@ -33,7 +33,7 @@ import io.github.redlock.quorum.time.Moment;
 /**
  * Finds out whose clock was set. If the machine of this process was suspended, its
  * monotonic clock stood still, and all wall clocks seem to have made the same step. Each
- * poll answers two questions:
+ * poll that a majority has answered raises two questions:
  * <ol>
  * <li>How long was the suspension? It is the shift that most clocks have in common,
  * usually zero. Leases age by it at once, which is safe even if those clocks were set
@@ -75,23 +75,23 @@ final class ClockComparison {
 	}
 
 	/**
-	 * Accept the clocks of the majority, and put the other masters into quarantine.
+	 * Count a suspension, accept the clocks of the majority, and put the other masters
+	 * into quarantine.
 	 * @param replies the replies of all masters to the same question
 	 * @param asked when they were asked
 	 */
 	void compare(Replies replies, Moment asked) {
 		readLocal();
 		List<Master> answered = replies.masters(AcquireReply::showsState);
-		List<ObservedClock> witnesses = clocksOf(
-				(master) -> answered.contains(master) || master.votingRight().clock().hasStepped());
-		if (witnesses.size() >= this.quorum.majority()) {
-			ageLeases(estimateSuspension(witnesses).max());
-		}
-		if (answered.size() < this.quorum.majority() || isSuspensionPossibleSince(asked)) {
+		if (answered.size() < this.quorum.majority()) {
 			return;
 		}
-		List<ObservedClock> clocks = clocksOf(answered::contains);
+		List<ObservedClock> clocks = answered.stream().map((master) -> master.votingRight().clock()).toList();
 		MicrosRange suspension = estimateSuspension(clocks);
+		ageLeases(suspension.max());
+		if (isSuspensionPossibleSince(asked)) {
+			return;
+		}
 		if (isProven(suspension, clocks)) {
 			acceptOrQuarantine(answered, suspension);
 		}
@@ -99,10 +99,6 @@ final class ClockComparison {
 			ageLeases(longestPossibleSuspension(clocks));
 			acceptOrQuarantine(answered, suspension);
 		}
-	}
-
-	private List<ObservedClock> clocksOf(Predicate<Master> condition) {
-		return this.quorum.masters().stream().filter(condition).map((master) -> master.votingRight().clock()).toList();
 	}
 
 	// replies may then predate the suspension; MasterWatch polls again after each step

@@ -336,13 +336,12 @@ class ClockComparisonTests implements Clocks {
 	}
 
 	@Test
-	void countsAPauseAsSoonAsAMajorityHasShownItInAnyPoll() {
+	void countsAPauseWithTheFirstPollThatShowsIt() {
 		Moment before = this.quorum.clocks().now();
 		pauseVirtualMachine(10);
-		ask(0);
 		Moment asked = this.comparison.begin();
-		ask(1);
-		compare(asked, 1);
+		ask(0, 1);
+		compare(asked, 0, 1);
 		assertThat(before.until(this.quorum.clocks().now())).isBetween(Duration.ofSeconds(10), Duration.ofSeconds(11));
 	}
 
@@ -371,6 +370,17 @@ class ClockComparisonTests implements Clocks {
 		Moment before = this.quorum.clocks().now();
 		pauseVirtualMachine(10);
 		compare(0, 1);
+		assertThat(before.until(this.quorum.clocks().now())).isBetween(Duration.ofSeconds(10), Duration.ofSeconds(11));
+	}
+
+	@Test
+	void stepOfAMasterThatHasFailedSinceDoesNotHideAPause() {
+		pass(600_000);
+		compare(0, 2);
+		advanceFirstClock(5_000);
+		Moment before = this.quorum.clocks().now();
+		pauseVirtualMachine(10);
+		compare(1, 2);
 		assertThat(before.until(this.quorum.clocks().now())).isBetween(Duration.ofSeconds(10), Duration.ofSeconds(11));
 	}
 
