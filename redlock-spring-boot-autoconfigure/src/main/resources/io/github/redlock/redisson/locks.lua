@@ -128,8 +128,8 @@ local function voting(time)
       step, agreed_end = recovering == 'none' and step or '0', ''
     end
 
-    -- This master's clock may be set during the quarantine. So the time on which the masters agree must have passed the end as well, and
-    -- neither end is further away than a whole quarantine.
+    -- This master's clock may be set during the quarantine. So the time on which the masters agree must have passed the end as well.
+    -- No more than a whole quarantine is ever left.
     own_end = math.min(own_end, now + quarantine * 1000)
     local left = own_end - now
     if agreed_time ~= '0' then
