@@ -122,6 +122,7 @@ local function voting(time)
     if not voter and not quarantined then
       return report_blank()
     end
+    -- the fields of redlock:recovery are described at the top
     local recovering, own_end, step, agreed_end = string.match(quarantined or '', '(%w+) (%d+) ?(%-?%d*) ?(%d*)')
     if recovering ~= run then
       own_end = begin_quarantine(own_end)
@@ -133,8 +134,8 @@ local function voting(time)
     own_end = math.min(own_end, now + quarantine * 1000)
     local left = own_end - now
     if agreed_time ~= '0' then
-      -- The caller's time is outdated if it was suspended, or its request was delayed. So each caller may postpone this end, but it
-      -- moves closer only if this master's clock has gone back, too.
+      -- The caller's time is outdated if it was suspended, or its request was delayed. That must not shorten the quarantine: a later
+      -- caller corrects an end that is too early, and the end moves closer only if this master's clock has gone back, too.
       agreed_end = math.max(tonumber(agreed_end) or 0, agreed_time + left)
       agreed_end = math.min(agreed_end, math.max(agreed_time, now) + quarantine * 1000)
       left = math.max(left, math.min(agreed_end - agreed_time, quarantine * 1000))

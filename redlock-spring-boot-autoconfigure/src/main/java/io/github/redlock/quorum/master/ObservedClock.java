@@ -54,7 +54,7 @@ public final class ObservedClock {
 
 	private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-	/** The offset by all replies. A reply that contradicts it shows a step. */
+	/** The offset, narrowed by all replies since the last step. */
 	private MicrosRange estimatedOffset = MicrosRange.ZERO;
 
 	/**
@@ -110,6 +110,7 @@ public final class ObservedClock {
 		if (this.lastSent == null) {
 			this.estimatedOffset = this.lastOffset;
 			this.lastSent = micros(sent);
+			// only a baseline: no other clock has confirmed it
 			accept();
 			this.unchecked = true;
 		}

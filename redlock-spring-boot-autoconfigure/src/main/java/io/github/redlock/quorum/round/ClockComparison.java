@@ -36,8 +36,8 @@ import io.github.redlock.quorum.time.Moment;
  * poll that a majority has answered raises two questions:
  * <ol>
  * <li>How long was the suspension? It is the shift that most clocks have in common,
- * usually zero. Leases age by it at once, which is safe even if those clocks were set
- * instead.
+ * usually zero. Leases age by its upper bound at once, which is safe even if those clocks
+ * were set instead.
  * <li>Which masters show another shift? They are put into quarantine. A wrong verdict
  * costs a vote, so this waits for a poll that no suspension has interrupted. Unless a
  * majority proves the suspension, it also waits for all masters that may still reply. If
@@ -75,8 +75,8 @@ final class ClockComparison {
 	}
 
 	/**
-	 * Count a suspension, accept the clocks of the majority, and put the other masters
-	 * into quarantine.
+	 * Count a suspension, and put the masters into quarantine whose steps it does not
+	 * explain.
 	 * @param replies the replies of all masters to the same question
 	 * @param asked when they were asked
 	 */
@@ -101,7 +101,8 @@ final class ClockComparison {
 		}
 	}
 
-	// replies may then predate the suspension; MasterWatch polls again after each step
+	// if a clock has stepped during this poll, some replies may predate the suspension;
+	// MasterWatch polls again after each step
 	private boolean isSuspensionPossibleSince(Moment asked) {
 		return this.local.hasSteppedSince(asked.nanos()) || this.quorum.masters()
 			.stream()
@@ -166,8 +167,7 @@ final class ClockComparison {
 	 */
 	private MicrosRange estimateSuspension(List<ObservedClock> clocks) {
 		long common = mostCommonShift(clocks);
-		// if all clocks have stepped before, their shifts include zero only because the
-		// last replies were slow
+		// zero needs a clock without a step: slow replies alone make a shift include zero
 		if (common == 0 && clocks.stream().anyMatch((clock) -> clock.isExplainedBy(MicrosRange.ZERO))) {
 			return MicrosRange.ZERO;
 		}

@@ -23,7 +23,7 @@ import java.time.Duration;
  *
  * @param nanos the monotonic clock, in nanoseconds
  * @param wallGain how much the wall clock has gained on it so far, in nanoseconds
- * @param masterGain the same for the clocks of a majority of the masters
+ * @param masterGain an upper estimate of what the clocks of the masters have gained
  */
 public record Moment(long nanos, long wallGain, long masterGain) {
 

@@ -19,8 +19,9 @@ package io.github.redlock.quorum.time;
 /**
  * Measures elapsed time, including suspensions of the machine. The monotonic clock misses
  * them, so each {@link Moment} also records what the wall clock and the clocks of the
- * masters have gained on it. Gains are never taken back: what has expired by one reading
- * has expired by all later ones, even if a clock is set back. Thread-safe.
+ * masters have gained on it. The latter is known only once a majority has answered. Gains
+ * are never taken back: what has expired by one reading has expired by all later ones,
+ * even if a clock is set back. Thread-safe.
  */
 public final class SteadyClocks implements Clocks {
 
