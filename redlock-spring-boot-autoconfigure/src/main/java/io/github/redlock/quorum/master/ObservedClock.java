@@ -54,7 +54,7 @@ public final class ObservedClock {
 
 	private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-	/** The offset, narrowed by all replies since the last step. */
+	/** The offset at {@link #lastSent}, narrowed by all replies since the last step. */
 	private MicrosRange estimatedOffset = MicrosRange.ZERO;
 
 	/**
@@ -106,7 +106,9 @@ public final class ObservedClock {
 		if (!hasSteppedSince(received - CALM_NANOS)) {
 			this.recentSteps = 0;
 		}
-		this.lastOffset = new MicrosRange(time - micros(received) - 1, time - micros(sent) + 1);
+		// the clocks drift apart while a request waits, for instance for a hung master
+		long latest = micros(received) + drift(micros(sent), micros(received));
+		this.lastOffset = new MicrosRange(time - latest - 1, time - micros(sent) + 1);
 		if (this.lastSent == null) {
 			this.estimatedOffset = this.lastOffset;
 			this.lastSent = micros(sent);
@@ -115,7 +117,7 @@ public final class ObservedClock {
 			this.unchecked = true;
 		}
 		else {
-			MicrosRange expected = this.estimatedOffset.widen(drift(this.lastSent, micros(received)));
+			MicrosRange expected = this.estimatedOffset.widen(drift(this.lastSent, micros(sent)));
 			long gap = expected.gapTo(this.lastOffset);
 			boolean stepped = Math.abs(gap) > TOLERATED_MICROS;
 			if (stepped) {
@@ -138,8 +140,8 @@ public final class ObservedClock {
 		this.recentSteps++;
 	}
 
-	private static long drift(long since, long now) {
-		return Math.max(0, now - since) / DRIFT_DIVISOR;
+	private static long drift(long from, long to) {
+		return Math.abs(to - from) / DRIFT_DIVISOR;
 	}
 
 	private static long micros(long nanos) {

@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 /**
  * Tests for {@link ObservedClock}.
@@ -47,6 +48,23 @@ class ObservedClockTests {
 		reply(5200, 1, 5200);
 		reply(5300, 5000, 10_299);
 		assertThat(this.clock.step()).isZero();
+	}
+
+	@Test
+	void allowsForTheDriftWhileAMasterHangs() {
+		reply(0, 1, 0);
+		reply(100, 6000, 6100 * 1.009);
+		assertThat(this.clock.isExplainedBy(MicrosRange.ZERO)).isTrue();
+	}
+
+	@Test
+	void detectsAStepAfterManyLateReplies() {
+		reply(0, 1, 0);
+		for (int sent = 10; sent <= 200; sent += 10) {
+			reply(sent, 6000 - sent, 6000);
+		}
+		reply(6001, 1, 6001 + 200);
+		assertThat(this.clock.step()).isGreaterThan(Duration.ofMillis(100));
 	}
 
 	@Test
@@ -111,7 +129,7 @@ class ObservedClockTests {
 	void returnsTheTimeOfAMasterThatHasRecentlyReplied() {
 		assertThat(this.clock.at(0)).isNull();
 		reply(0, 2, 1);
-		assertThat(this.clock.at(TimeUnit.SECONDS.toNanos(1))).isEqualTo(EPOCH + 1_000_000);
+		assertThat(this.clock.at(TimeUnit.SECONDS.toNanos(1))).isCloseTo(EPOCH + 1_000_000, within(20L));
 		assertThat(this.clock.at(TimeUnit.SECONDS.toNanos(61))).isNull();
 	}
 
