@@ -65,6 +65,30 @@ final class Faults {
 	}
 
 	/**
+	 * Let a minority of the masters fail for the rest of the schedule, or changing ones
+	 * for a moment each. The network to the others stays reliable.
+	 */
+	void degrade() {
+		if (this.world.chance(0.5)) {
+			this.world.after(this.world.between(0, 5 * this.pace), this::failOrRecover);
+			return;
+		}
+		for (SimulatedMaster master : this.masters.subList(0, this.maxFaultyMasters)) {
+			this.world.after(this.world.between(0, 20 * this.pace), () -> degrade(master));
+		}
+	}
+
+	private void degrade(SimulatedMaster master) {
+		switch (this.world.random.nextInt(4)) {
+			case 0 -> master.setLatency(this.world.between(0, Simulation.SETTINGS.nodeTimeout().toNanos()));
+			case 1 -> this.clients.stream()
+				.filter((client) -> this.world.chance(0.5))
+				.forEach((client) -> client.cutOffFrom(master));
+			default -> fail(master);
+		}
+	}
+
+	/**
 	 * Let the clock of one master keep jumping until the end of the schedule. That of a
 	 * new master does so from the start.
 	 */

@@ -67,7 +67,8 @@ final class ForeignContender {
 			this.world.after(won ? this.world.between(0, 50 * MILLIS) : 0, () -> release(0));
 			return;
 		}
-		boolean grants = this.masters.get(index).acquire(request(index), 0) instanceof Granted;
+		SimulatedMaster master = this.masters.get(index);
+		boolean grants = !master.isFaulty() && master.acquire(request(index), 0) instanceof Granted;
 		afterRoundTrip(() -> acquire(index + 1, granted + (grants ? 1 : 0)));
 	}
 

@@ -108,6 +108,8 @@ final class Promises {
 
 	private boolean falseAlarm;
 
+	private boolean suspended;
+
 	/**
 	 * Start checking.
 	 * @param setting the setting
@@ -145,10 +147,20 @@ final class Promises {
 	}
 
 	/**
-	 * Record that a master was put into quarantine for a clock that was never set.
+	 * Record that the monotonic clock of a process stands still.
+	 */
+	void suspended() {
+		this.suspended = true;
+	}
+
+	/**
+	 * Record that a master was put into quarantine for a clock that was never set. Only
+	 * another clock that has stopped or jumped may cause that.
 	 */
 	void falseAlarm() {
 		this.falseAlarm = true;
+		require(this.suspended || this.masters.stream().anyMatch(SimulatedMaster::wasClockEverSet),
+				"a master was put into quarantine although all clocks are right (L1)");
 	}
 
 	Grants grants() {
@@ -252,7 +264,7 @@ final class Promises {
 
 	/**
 	 * Abandoned locks are soon removed from a master if both the master and the process
-	 * are up.
+	 * are up and connected.
 	 */
 	private void checkLeftovers(SimulatedMaster master) {
 		long soonAfter = this.world.now() - CLEAN_UP_TIME;
@@ -262,7 +274,7 @@ final class Promises {
 		for (String key : Habits.KEYS) {
 			String holder = master.holder(key);
 			Abandoned given = this.abandoned.get(holder);
-			if (given != null && given.at < soonAfter && !master.isExcused(holder)) {
+			if (given != null && given.at < soonAfter && !master.isExcused(holder) && !given.by.isCutOffFrom(master)) {
 				long time = given.by.awakeSince(Math.max(given.at, master.upSince()));
 				require(time < CLEAN_UP_TIME, "a lock was left behind (S4)");
 			}

@@ -289,6 +289,18 @@ final class SimulatedClient implements Clocks, Timer {
 		this.nodes.forEach(SimulatedNode::makeReliable);
 	}
 
+	/**
+	 * Lose all further messages between this process and a master.
+	 * @param master the master
+	 */
+	void cutOffFrom(SimulatedMaster master) {
+		this.nodes.get(this.masters.indexOf(master)).cut();
+	}
+
+	boolean isCutOffFrom(SimulatedMaster master) {
+		return this.nodes.get(this.masters.indexOf(master)).isCut();
+	}
+
 	private long randomPause() {
 		boolean beyondAllLeases = this.freezes && this.world.now() < Simulation.BUSY_TIME / 2 && this.world.chance(0.2);
 		return this.world.between(0, beyondAllLeases ? LONGEST_OBSTACLE.toNanos() : 800 * MILLIS);
@@ -298,6 +310,9 @@ final class SimulatedClient implements Clocks, Timer {
 		this.paused = true;
 		this.pausedSince = this.world.now();
 		this.pausedNanos += nanos;
+		if (this.sleeps) {
+			promises().suspended();
+		}
 		this.frozen = this.freezes && this.world.chance(0.7);
 		if (this.frozen) {
 			this.frozenClocks.freeze(monotonic(), this.pausedSince + nanos);

@@ -145,6 +145,8 @@ final class SimulatedMaster {
 
 	private long busyUntil;
 
+	private long latency;
+
 	/** Whether all answers are errors. */
 	private boolean refusing;
 
@@ -201,6 +203,18 @@ final class SimulatedMaster {
 	 */
 	void setCommandTime(long nanos) {
 		this.cost = nanos;
+	}
+
+	/**
+	 * Delay each message to and from this master from now on.
+	 * @param nanos the delay
+	 */
+	void setLatency(long nanos) {
+		this.latency = nanos;
+	}
+
+	long latency() {
+		return this.latency;
 	}
 
 	/**

@@ -69,6 +69,8 @@ final class SimulatedNode implements LockNode {
 
 	private boolean reliable;
 
+	private boolean cut;
+
 	private boolean replied;
 
 	/** Whether the clock of the master is known well enough to detect a step. */
@@ -97,6 +99,14 @@ final class SimulatedNode implements LockNode {
 	 */
 	void makeReliable() {
 		this.reliable = true;
+	}
+
+	void cut() {
+		this.cut = true;
+	}
+
+	boolean isCut() {
+		return this.cut;
 	}
 
 	@Override
@@ -248,7 +258,7 @@ final class SimulatedNode implements LockNode {
 	}
 
 	private void publish(Runnable message) {
-		if (this.reliable || !this.world.chance(0.05)) {
+		if (!this.cut && (this.reliable || !this.world.chance(0.05))) {
 			this.world.after(delay(), () -> this.client.run(message));
 		}
 	}
@@ -297,7 +307,7 @@ final class SimulatedNode implements LockNode {
 		}
 		long sentOver = this.connection;
 		int sentIn = this.epoch;
-		boolean lost = !this.reliable && this.world.chance(0.01);
+		boolean lost = this.cut || (!this.reliable && this.world.chance(0.01));
 		boolean answerLost = !this.reliable && this.world.chance(0.01);
 		if (lost) {
 			reconnect();
@@ -356,7 +366,7 @@ final class SimulatedNode implements LockNode {
 		if (!this.reliable && this.world.chance(0.02)) {
 			return this.world.between(0, 300 * SimulatedWorld.MILLIS);
 		}
-		return this.client.distance() + this.world.between(100_000, MAX_JITTER);
+		return this.client.distance() + this.master.latency() + this.world.between(100_000, MAX_JITTER);
 	}
 
 	/**

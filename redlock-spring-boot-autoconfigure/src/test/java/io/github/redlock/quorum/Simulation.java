@@ -50,6 +50,9 @@ final class Simulation {
 
 	private final Setting setting;
 
+	/** Whether a minority of the masters fails although the setting has no faults. */
+	private final boolean degraded;
+
 	private final Habits habits;
 
 	private final Promises promises;
@@ -65,14 +68,16 @@ final class Simulation {
 	/**
 	 * Create a schedule.
 	 * @param seed the seed
-	 * @param setting the setting
+	 * @param requested the setting
 	 * @param bug the bug to plant, or {@code null}
 	 */
-	Simulation(long seed, Setting setting, @Nullable PlantedBug bug) {
+	Simulation(long seed, Setting requested, @Nullable PlantedBug bug) {
 		this.seed = seed;
+		this.world = new SimulatedWorld(seed);
+		this.degraded = (requested == Setting.DEGRADED);
+		Setting setting = !this.degraded ? requested : this.world.chance(0.5) ? Setting.CALM : Setting.MIXED;
 		this.setting = setting;
 		boolean fastClock = (setting == Setting.FAST_MASTERS);
-		this.world = new SimulatedWorld(seed);
 		this.habits = new Habits(setting, this.world, seed);
 		this.promises = new Promises(setting, this.habits, this.world, this.masters);
 		int size = this.world.chance(0.8) ? 3 : 5;
@@ -137,8 +142,10 @@ final class Simulation {
 			return play();
 		}
 		catch (RuntimeException | AssertionError ex) {
-			throw new AssertionError("%s, seed %d, at %d ms: %s".formatted(this.setting, this.seed,
-					this.world.now() / MILLIS, ex.getMessage()), ex);
+			throw new AssertionError(
+					"%s, seed %d, at %d ms: %s".formatted(this.degraded ? Setting.DEGRADED : this.setting, this.seed,
+							this.world.now() / MILLIS, ex.getMessage()),
+					ex);
 		}
 	}
 
@@ -148,6 +155,9 @@ final class Simulation {
 		}
 		if (this.setting.hasFaults()) {
 			this.faults.begin();
+		}
+		if (this.degraded) {
+			this.faults.degrade();
 		}
 		if (this.setting == Setting.ERRATIC_CLOCK) {
 			this.faults.makeClockErratic();
@@ -249,11 +259,17 @@ final class Simulation {
 		 */
 		MIXED,
 
+		/**
+		 * The callers of {@link #CALM} or {@link #MIXED}, while a minority of the masters
+		 * fails. The same checks apply.
+		 */
+		DEGRADED,
+
 		/** Nothing fails, but far more locks are requested than the masters can grant. */
 		LOADED;
 
 		boolean hasFaults() {
-			return this != CALM && this != DISTANT && this != MIXED && this != LOADED;
+			return this != CALM && this != DISTANT && this != MIXED && this != DEGRADED && this != LOADED;
 		}
 
 	}

@@ -98,6 +98,11 @@ class SimulationTests {
 	}
 
 	@Test
+	void processesTakeTurnsWhileAMinorityFails() {
+		run(Setting.DEGRADED);
+	}
+
+	@Test
 	void distantProcessesHaveAnEqualShare() {
 		run(Setting.DISTANT);
 	}
@@ -176,7 +181,7 @@ class SimulationTests {
 	private static long schedules(long usual, Setting setting) {
 		return switch (setting) {
 			case USUAL, NEW_MASTERS -> usual;
-			case CROWDED, CALM, MIXED -> Math.max(1, usual / 10);
+			case CROWDED, CALM, MIXED, DEGRADED -> Math.max(1, usual / 10);
 			case LOADED -> Math.max(1, usual / 30);
 			case DISTANT -> Math.max(1, usual / 100);
 			default -> Math.max(1, usual / 3);
