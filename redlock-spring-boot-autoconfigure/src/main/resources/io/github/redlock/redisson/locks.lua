@@ -119,31 +119,35 @@ local function voting(time)
       return math.max(now - uptime * 1000000 + wait * 1000, previous_end or 0)
     end
 
+    -- Returns how many us of the quarantine are left by the time on which the masters agree, and the end by that time to store.
+    -- The stored end is empty until a caller has known that time.
+    local function by_agreed_time(stored_end, own_left)
+      if agreed_time == '0' then
+        -- this caller cannot tell whether the stored end has passed, so at least 1 ms is left
+        return stored_end == '' and 0 or 1000, stored_end
+      end
+      -- The caller's time is outdated if it was suspended, or its request was delayed. That must not shorten the quarantine: a later
+      -- caller corrects an end that is too early, and the end moves closer only if this master's clock has gone back, too.
+      local earliest = math.max(tonumber(stored_end) or 0, agreed_time + own_left)
+      local new_end = math.min(earliest, math.max(agreed_time, now) + quarantine * 1000)
+      return math.min(new_end - agreed_time, quarantine * 1000), string.format('%.0f', new_end)
+    end
+
     if not voter and not quarantined then
       return report_blank()
     end
     -- the fields of redlock:recovery are described at the top
-    local recovering, own_end, step, agreed_end = string.match(quarantined or '', '(%w+) (%d+) ?(%-?%d*) ?(%d*)')
+    local recovering, own_end, step, stored_end = string.match(quarantined or '', '(%w+) (%d+) ?(%-?%d*) ?(%d*)')
     if recovering ~= run then
       own_end = begin_quarantine(own_end)
-      step, agreed_end = recovering == 'none' and step or '0', ''
+      step, stored_end = recovering == 'none' and step or '0', ''
     end
 
     -- This master's clock may be set during the quarantine. So the time on which the masters agree must have passed the end as well.
     -- No more than a whole quarantine is ever left.
     own_end = math.min(own_end, now + quarantine * 1000)
-    local left = own_end - now
-    if agreed_time ~= '0' then
-      -- The caller's time is outdated if it was suspended, or its request was delayed. That must not shorten the quarantine: a later
-      -- caller corrects an end that is too early, and the end moves closer only if this master's clock has gone back, too.
-      agreed_end = math.max(tonumber(agreed_end) or 0, agreed_time + left)
-      agreed_end = math.min(agreed_end, math.max(agreed_time, now) + quarantine * 1000)
-      left = math.max(left, math.min(agreed_end - agreed_time, quarantine * 1000))
-      agreed_end = string.format('%.0f', agreed_end)
-    elseif agreed_end ~= '' then
-      -- at least 1 ms, since the caller does not know whether the quarantine is over
-      left = math.max(left, 1000)
-    end
+    local agreed_left, agreed_end = by_agreed_time(stored_end, own_end - now)
+    local left = math.max(own_end - now, agreed_left)
     local updated = string.format('%s %.0f %s %s', run, own_end, step, agreed_end)
     if updated ~= quarantined then
       -- an inspection of a master with data must succeed even if the server rejects writes
