@@ -293,7 +293,7 @@ final class Acquisition implements CallerQueues.Caller {
 		}
 		finally {
 			reportFailure(failure);
-			leave();
+			leaveLocalQueues();
 		}
 	}
 
@@ -330,7 +330,7 @@ final class Acquisition implements CallerQueues.Caller {
 	/**
 	 * Leave the queues of this process, and let the next callers ask the masters.
 	 */
-	void leave() {
+	void leaveLocalQueues() {
 		for (Acquisition next : this.context.callers().leave(this)) {
 			// others may time out before the first round of the next caller is decided
 			if (this.lossToReport != null && this.lossToReport.lossAppliesTo(next.keys)) {
@@ -346,7 +346,7 @@ final class Acquisition implements CallerQueues.Caller {
 	 * @param release releases the lock on the masters, and does not throw
 	 * @return a future that completes once the lock is passed on or released
 	 */
-	CompletableFuture<Void> handOver(Grant grant, Supplier<CompletableFuture<Void>> release) {
+	CompletableFuture<Void> passOnOrRelease(Grant grant, Supplier<CompletableFuture<Void>> release) {
 		Acquisition successor = successor();
 		if (successor != null) {
 			// it has the same keys, so no other caller becomes the first
@@ -354,7 +354,7 @@ final class Acquisition implements CallerQueues.Caller {
 			return successor.continueBatchOrRejoin(grant, release);
 		}
 		CompletableFuture<Void> released = release.get();
-		leave();
+		leaveLocalQueues();
 		return released;
 	}
 

@@ -250,7 +250,7 @@ final class LeaseKeeper {
 	 */
 	void lost() {
 		stop();
-		this.caller.leave();
+		this.caller.leaveLocalQueues();
 	}
 
 	/**
@@ -275,7 +275,7 @@ final class LeaseKeeper {
 		}
 		else {
 			stop();
-			this.released = this.caller.handOver(this.lease.grant(), this::releaseOnMasters);
+			this.released = this.caller.passOnOrRelease(this.lease.grant(), this::releaseOnMasters);
 		}
 		return this.released;
 	}
@@ -297,7 +297,7 @@ final class LeaseKeeper {
 			}
 		}
 		finally {
-			this.caller.leave();
+			this.caller.leaveLocalQueues();
 		}
 	}
 

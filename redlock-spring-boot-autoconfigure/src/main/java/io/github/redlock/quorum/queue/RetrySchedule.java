@@ -38,10 +38,10 @@ import org.jspecify.annotations.Nullable;
  * Schedules the rounds of an acquisition, one at a time. Between two of them, it waits in
  * one of two ways:
  * <ul>
- * <li>If others have the lock, it <i>awaits its turn</i> until a deadline. That is a
- * second after the last round began, and replies and announcements can only advance it.
- * The wait ends at once if a majority of the masters is ready: each has announced that
- * this process is next, or has granted the last round.
+ * <li>After a refusal, even in a split vote, it <i>awaits its turn</i> until a deadline.
+ * That is a second after the last round began, and replies and announcements can only
+ * advance it. The wait ends at once if a majority of the masters is ready: each has
+ * announced that this process is next, or has granted the last round.
  * <li>Otherwise, it <i>backs off</i> for a time that no announcement shortens.
  * </ul>
  */

@@ -33,13 +33,13 @@
  * the last round. A new subscription counts, too, since an announcement may have been
  * missed.
  * <li>Otherwise, the process asks when the lease expires, and after a second at the
- * latest. After an announcement, it waits one node timeout for itself and for each
- * process ahead. Without an announcement, the round after a holder is a <b>poll</b>,
- * which waits behind other rounds under load.
+ * latest. If only a minority is ready, or others are ahead, an announcement limits the
+ * wait to one node timeout for each position. Without an announcement, the round after a
+ * holder is a <b>poll</b>, which waits behind other rounds under load.
  * <li>If another process asks for the free lock, it is <b>reserved</b> for the first one,
- * which may have crashed. That one loses its place if the reservation expires. Each such
- * eviction halves the next reservation.
- * <li>If callers had queued when the round began, the lock passes from one to its
+ * which may have crashed. If the reservation expires, that one is evicted from the queue
+ * until it asks again. Each eviction halves the next reservation.
+ * <li>If the winner or a caller behind it had to queue, the lock passes on to its
  * successor, the next caller for the same keys. Their fencing tokens come from a <b>token
  * range</b> that the round has allocated. At the end of this <b>batch</b>
  * ({@link io.github.redlock.quorum.round.Grant}), the lock is released. Along with the
