@@ -28,6 +28,9 @@ import io.github.redlock.quorum.time.Clocks;
  */
 public final class Tickets {
 
+	/** Redis orders tickets as doubles, so a wrong clock must not push them to 2^53. */
+	private static final long LATEST_TIME = 1L << 52;
+
 	private final Clocks clocks;
 
 	private long largest;
@@ -42,7 +45,7 @@ public final class Tickets {
 	 * ticket if that is greater
 	 */
 	public long next() {
-		this.largest = Math.max(this.largest + 1, this.clocks.wallMicros());
+		this.largest = Math.max(this.largest + 1, Math.min(this.clocks.wallMicros(), LATEST_TIME));
 		return this.largest;
 	}
 

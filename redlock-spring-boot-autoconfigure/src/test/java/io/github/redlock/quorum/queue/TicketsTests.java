@@ -47,6 +47,13 @@ class TicketsTests implements Clocks {
 		assertThat(this.tickets.next()).isEqualTo(5001);
 	}
 
+	@Test
+	void differAsDoublesIfTheClockIsMillenniaAhead() {
+		this.micros = Long.MAX_VALUE / 2;
+		double first = this.tickets.next();
+		assertThat((double) this.tickets.next()).isGreaterThan(first);
+	}
+
 	@Override
 	public long nanoTime() {
 		return 0;
