@@ -183,15 +183,16 @@ public final class Replies {
 	 * Describe the holder that most masters name. Unless one owner has a majority,
 	 * foreign ones count as one holder: Redisson's Redlock has another owner on each
 	 * master.
-	 * @return the reply with its median token, since a single master may have missed it
-	 * or stored a later one; {@code null} if too few masters name the same holder
+	 * @return the reply with the median token, and among those the median queue, since a
+	 * single master may have missed a request; {@code null} if too few masters name the
+	 * same holder
 	 */
 	@Nullable Busy holderOnAtLeast(int masters) {
 		boolean joinForeign = !isMajority(heldByOneOwner());
 		Map<String, List<Busy>> byHolder = Arrays.stream(this.replies)
 			.filter(Busy.class::isInstance)
 			.map(Busy.class::cast)
-			.sorted(Comparator.comparingLong(Busy::token))
+			.sorted(Comparator.comparingLong(Busy::token).thenComparingInt((busy) -> busy.queue().others()))
 			// with several keys, the name may belong to another key than the owner
 			.collect(Collectors
 				.groupingBy((busy) -> (joinForeign && busy.isForeign()) ? "foreign" : busy.owner() + busy.instance()));
