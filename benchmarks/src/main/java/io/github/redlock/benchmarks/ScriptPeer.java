@@ -42,7 +42,7 @@ abstract class ScriptPeer implements AutoCloseable {
 
 	private static final String TOKEN_RETENTION = "86400000";
 
-	private static final List<String> SETTINGS = List.of("benchmark", "run_id 100 60602 60602 1 0");
+	private static final List<String> SETTINGS = List.of("benchmark", "run_id 60602 60602 1 0");
 
 	private static final List<String> ACQUIRED_KEYS = List.of("redlock:member", "redlock:replication");
 

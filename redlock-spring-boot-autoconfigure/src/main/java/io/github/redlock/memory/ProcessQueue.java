@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
+import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.QueueState;
 import org.jspecify.annotations.Nullable;
 
@@ -37,15 +38,10 @@ final class ProcessQueue {
 	/** Stands for the reservation of a process that waits for another key. */
 	static final long INDEFINITELY = Long.MAX_VALUE;
 
-	/** How long the key is reserved for a process after another one has requested it. */
-	private static final long RESERVATION_MICROS = TimeUnit.MILLISECONDS.toMicros(50);
-
 	private static final long MIN_RESERVATION_MICROS = TimeUnit.MILLISECONDS.toMicros(1);
 
-	/**
-	 * The reservation for a process that waits for another key, and asks once a second.
-	 */
-	private static final long BLOCKED_MICROS = TimeUnit.SECONDS.toMicros(1) + RESERVATION_MICROS;
+	/** A process that waits for another key asks again within this time. */
+	private static final long POLL_MICROS = TimeUnit.SECONDS.toMicros(1);
 
 	/** A process that has not asked for this long has crashed. */
 	private static final long RETENTION_MICROS = TimeUnit.SECONDS.toMicros(10);
@@ -67,6 +63,9 @@ final class ProcessQueue {
 
 	/** The length of the last reservation, in microseconds. */
 	private long length;
+
+	/** Whether that reservation is for a process that waits for another key. */
+	private boolean blocked;
 
 	private long end;
 
@@ -111,21 +110,21 @@ final class ProcessQueue {
 	 */
 	long reserve(String process, long now, Consumer<String> announce) {
 		String first = first();
-		long next = RESERVATION_MICROS;
+		long limit = Long.MAX_VALUE;
 		if (!process.equals(first) && first.equals(this.reservedFor) && isReservationExpired(now)) {
+			// others may have crashed with it
+			limit = Math.max(Math.min(this.length, fullReservation(first)) / 2, MIN_RESERVATION_MICROS);
 			remove(first);
 			first = first();
-			// others may have crashed with it
-			next = Math.max(Math.min(this.length, RESERVATION_MICROS) / 2, MIN_RESERVATION_MICROS);
 		}
 		if (process.equals(first)) {
 			return 0;
 		}
 		if (!first.equals(this.reservedFor)) {
-			reserveFor(first, next, now);
+			reserveFor(first, Math.min(fullReservation(first), limit), false, now);
 			announce.accept(first);
 		}
-		return (this.length == BLOCKED_MICROS) ? INDEFINITELY : this.reservedUntil - now;
+		return this.blocked ? INDEFINITELY : this.reservedUntil - now;
 	}
 
 	/**
@@ -134,7 +133,7 @@ final class ProcessQueue {
 	 */
 	void reserveIfFirst(String process, long now) {
 		if (process.equals(first())) {
-			reserveFor(process, BLOCKED_MICROS, now);
+			reserveFor(process, POLL_MICROS + fullReservation(process), true, now);
 		}
 	}
 
@@ -142,7 +141,12 @@ final class ProcessQueue {
 		return first().equals(this.reservedFor);
 	}
 
-	private void reserveFor(String process, long micros, long now) {
+	private static long fullReservation(String process) {
+		return TimeUnit.MICROSECONDS.convert(LockRequest.reservationOf(process));
+	}
+
+	private void reserveFor(String process, long micros, boolean blocked, long now) {
+		this.blocked = blocked;
 		this.reservedFor = process;
 		this.reservedUntil = now + micros;
 		this.length = micros;

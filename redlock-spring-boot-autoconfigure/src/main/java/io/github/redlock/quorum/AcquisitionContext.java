@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
+import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.queue.Announcements;
 import io.github.redlock.quorum.queue.CallerQueues;
 import io.github.redlock.quorum.queue.Tickets;
@@ -53,7 +54,7 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 
 	static AcquisitionContext of(Quorum quorum, String instanceName, RandomGenerator random, LeaseNotifier notifier,
 			QuorumObserver observer) {
-		String process = HexFormat.of().toHexDigits(random.nextInt());
+		String process = LockRequest.processName(random.nextInt(), quorum.callTimeout());
 		return new AcquisitionContext(quorum, new CallerQueues<>(), new Tickets(quorum.clocks()),
 				new Announcements(quorum, process), process, instanceName, random, notifier, observer);
 	}
@@ -104,12 +105,12 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 	}
 
 	/**
-	 * Create an owner. Its 128 bits begin with the 32 bits of this process. The others
+	 * Create an owner. Its 128 bits begin with the 48 bits of this process. The others
 	 * are random, and also depend on the time: copies of a running process, for instance
 	 * from a snapshot of its virtual machine, have the same random numbers.
 	 */
 	String newOwner() {
-		ByteBuffer bits = ByteBuffer.allocate(Long.BYTES + Integer.BYTES);
+		ByteBuffer bits = ByteBuffer.allocate(Long.BYTES + Short.BYTES);
 		this.random.nextBytes(bits.array());
 		bits.putLong(0, bits.getLong(0) ^ this.quorum.clocks().nanoTime());
 		return this.process + HexFormat.of().formatHex(bits.array());

@@ -106,9 +106,8 @@
  * <li>How a lock is restored on a master that lacks it: {@code LeaseKeeper.repair}.
  * <li>How many callers of one process may pass on a lock, and for how long: the constants
  * in {@code Grant}.
- * <li>How long a free lock is reserved for the first process in the queue:
- * {@code redisson.RedissonSettings.reservation}, and {@code memory.ProcessQueue} for
- * masters in memory.
+ * <li>How long a free lock is reserved for the first process in the queue: each process
+ * chooses that with its name, in {@code AcquisitionContext.of}.
  * <li>When a silent process is removed from a queue, and how many are notified of a
  * release: the scripts {@code locks.lua} and {@code break.lua}, and their counterparts
  * {@code memory.ProcessQueue} and {@code memory.LockTable}.

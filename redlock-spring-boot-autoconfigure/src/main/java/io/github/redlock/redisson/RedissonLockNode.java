@@ -111,8 +111,7 @@ final class RedissonLockNode implements LockNode {
 		this.replicaTimeout = millis(settings.acknowledgement());
 		this.runField = connection.isGroup() ? "master_replid" : "run_id";
 		this.instanceName = settings.instanceName();
-		this.constantSettings = String.join(" ", this.runField, millis(settings.reservation()), this.quarantine,
-				trusted ? "0" : this.quarantine);
+		this.constantSettings = String.join(" ", this.runField, this.quarantine, trusted ? "0" : this.quarantine);
 	}
 
 	@Override

@@ -47,14 +47,6 @@ public record RedissonSettings(String keyPrefix, Duration connectTimeout, Durati
 	}
 
 	/**
-	 * Return how long a free lock is reserved for the first process in the queue.
-	 * @return twice the node timeout, counted from the first request of another process
-	 */
-	Duration reservation() {
-		return this.nodeTimeout.multipliedBy(2);
-	}
-
-	/**
 	 * Return the time limit for one attempt to reach a master. A new attempt is faster
 	 * than waiting for TCP, which resends a lost packet only after a second.
 	 * @return a fraction of the connect timeout

@@ -14,9 +14,10 @@
 --   redlock:recovery            the run in quarantine, or 'none' if its quarantine has yet to begin, its end by this master's clock, by how
 --                               many ms the clock was set if that is the reason, and its end by the time on which the masters agree
 --   redlock:blank               a run without data, and when that was first noticed; admit.lua and quarantine.lua decide about it
--- Points in time are those of this master's clock, in us. Each attempt to acquire a lock has a new owner, which begins with the 8 digits
--- of its process. Processes choose their tickets: larger than all that they know of. Each one subscribes to the channel
--- '{redlock}:process:' with its digits. In a cluster, that hash tag keeps the subscription on the shard of the locks.
+-- Points in time are those of this master's clock, in us. Each attempt to acquire a lock has a new owner, which begins with the name of its
+-- process: 8 random hexadecimal digits, and 4 for the ms that it needs to claim a free lock. Processes choose their tickets: larger than all
+-- that they know of. Each one subscribes to the channel '{redlock}:process:' with its name. In a cluster, that hash tag keeps the
+-- subscription on the shard of the locks.
 --
 -- KEYS: the n locks of each operation, then member and replication if any operation depends on whether this master votes.
 -- ARGV[1]: eight words for each operation, each terminated by a zero byte: its name, n, the owner, and five arguments, of which unused
@@ -24,7 +25,6 @@
 -- ARGV[2]: the name of the calling instance.
 -- ARGV[3], separated by spaces:
 --   the INFO field that identifies a run: 'run_id', or 'master_replid' for the primary of a group
---   the ms for which a free lock is reserved for the first process in the queue, counted from the first request of another one
 --   the quarantine in ms, and that of a master that was restarted with its data
 --   whether the caller has known this master before (1 or 0)
 --   the time on which the masters agree, or 0 if the caller does not know it
@@ -58,7 +58,7 @@ end
 local function voting(time)
   local call = redis.call
   local info
-  local run_field, quarantine, quarantine_after_restart, known, agreed_time = string.match(ARGV[3], '(%S+) %d+ (%d+) (%d+) (%d) (%d+)')
+  local run_field, quarantine, quarantine_after_restart, known, agreed_time = string.match(ARGV[3], '(%S+) (%d+) (%d+) (%d) (%d+)')
   local group = run_field ~= 'run_id'
 
   -- Returns whether this run of the server may vote. If so, a single server stores its replication id, as a shortcut for later calls.
@@ -302,7 +302,11 @@ end
 local function occupancy(time)
   local call = redis.call
   local counts_renewals
-  local full_reservation = time and string.match(ARGV[3], ' (%d+)')
+
+  -- Returns for how many ms a free lock is reserved for a process. The caller's own timeout may be too short for a distant one.
+  local function full_reservation(process)
+    return tonumber(string.sub(process, 9), 16) or 1
+  end
 
   -- Reserves a free lock for a process. The kind is 'next' if it is expected to acquire the lock, or 'blocked' if it waits for another one.
   local function reserve(lock, process, ms, kind)
@@ -313,7 +317,7 @@ local function occupancy(time)
   -- Reserves a free lock for the first process in its queue, and announces that. A process whose reservation has expired is removed.
   -- Returns for how many us the lock is reserved: 0 if the calling process has become the first, infinity if the first one is blocked.
   local function reserve_or_evict(lock, process)
-    local queue, reservation = 'redlock:queue:' .. lock, full_reservation
+    local queue, limit = 'redlock:queue:' .. lock, math.huge
     local head = call('zrange', queue, '0', '0')[1]
     local reserved_for, reserved_until, length, kind = string.match(call('get', 'redlock:turn:' .. lock) or '', '(%S+) (%d+) (%d+) ?(%a*)')
     if reserved_for == head then
@@ -325,11 +329,12 @@ local function occupancy(time)
       queues().leave(lock, head)
       head = call('zrange', queue, '0', '0')[1]
       -- others may have crashed with it
-      reservation = math.ceil(math.min(length, reservation) / 2)
+      limit = math.ceil(math.min(length, full_reservation(reserved_for)) / 2)
     end
     if head == process then
       return 0
     end
+    local reservation = math.min(full_reservation(head), limit)
     reserve(lock, head, reservation, 'next')
     queues().announce(lock, head, 0)
     return reservation * 1000
@@ -353,7 +358,7 @@ local function occupancy(time)
       local poll_interval = 1000
       for i = first, last do
         if call('exists', KEYS[i]) == 0 and call('zrank', 'redlock:queue:' .. KEYS[i], process) == 0 then
-          reserve(KEYS[i], process, poll_interval + full_reservation, 'blocked')
+          reserve(KEYS[i], process, poll_interval + full_reservation(process), 'blocked')
         end
       end
     end
@@ -408,7 +413,7 @@ local function occupancy(time)
     end
     local others, largest_ticket, reserved = 0, 0, 0
     if ticket ~= '0' then
-      others, largest_ticket, reserved = enter_queues(first, last, string.sub(owner, 1, 8), ticket, holder ~= nil)
+      others, largest_ticket, reserved = enter_queues(first, last, string.sub(owner, 1, 12), ticket, holder ~= nil)
     end
     if inspection then
       for i = first, last do
@@ -424,7 +429,7 @@ local function occupancy(time)
     end
     if not inspection then
       for i = first, last do
-        queues().leave(KEYS[i], string.sub(owner, 1, 8))
+        queues().leave(KEYS[i], string.sub(owner, 1, 12))
       end
     end
     return nil, lease, largest_ticket
@@ -511,8 +516,8 @@ local function acquire(time, first, last, owner, lease, proposal, retention, tic
   end
   -- A shortcut for contend, for the usual hand-over. is_head proves that each lock has a queue. If 'existing' has counted nothing else,
   -- there is neither a holder nor a tombstone. The ticket must match, since a newer one may move the process back in the queue.
-  if ticket ~= '0' and existing == last - first + 1 and queues().is_head(first, last, string.sub(owner, 1, 8), ticket) then
-    largest_ticket = queues().dequeue(first, last, string.sub(owner, 1, 8))
+  if ticket ~= '0' and existing == last - first + 1 and queues().is_head(first, last, string.sub(owner, 1, 12), ticket) then
+    largest_ticket = queues().dequeue(first, last, string.sub(owner, 1, 12))
   elseif existing > 0 then
     if call('exists', tombstone) == 1 then
       return 'released'
@@ -559,7 +564,7 @@ local function release(first, last, owner, unanswered, lease, ticket, stay_queue
       released = true
     end
     if stay_queued == '1' or call('exists', 'redlock:queue:' .. KEYS[i]) == 1 then
-      queues().after_release(KEYS[i], string.sub(owner, 1, 8), ticket, stay_queued == '1', removed == 1)
+      queues().after_release(KEYS[i], string.sub(owner, 1, 12), ticket, stay_queued == '1', removed == 1)
     end
   end
   -- a single unanswered request has arrived if the owner held a lock
@@ -592,7 +597,7 @@ while position <= #ARGV[1] do
   elseif name == 'release' then
     succeeded, reply = pcall(release, first, last, owner, arg1, arg2, arg3, arg4)
   elseif name == 'rejoin' then
-    succeeded, reply = pcall(queues().rejoin, first, last, string.sub(owner, 1, 8), arg1)
+    succeeded, reply = pcall(queues().rejoin, first, last, string.sub(owner, 1, 12), arg1)
   else
     update = update or occupancy().update
     succeeded, reply = pcall(update, name, first, last, owner, arg1, arg2)

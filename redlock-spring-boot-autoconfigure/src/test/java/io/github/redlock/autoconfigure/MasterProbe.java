@@ -127,7 +127,7 @@ public final class MasterProbe {
 	 * @return the number of their channels
 	 */
 	public long subscribedProcesses() {
-		return channels("{redlock}:process:????????");
+		return channels("{redlock}:process:????????????");
 	}
 
 	/**

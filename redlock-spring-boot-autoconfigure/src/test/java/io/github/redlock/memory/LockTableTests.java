@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
 
 import io.github.redlock.autoconfigure.MasterProbe;
 import io.github.redlock.quorum.master.AcquireReply;
@@ -63,9 +64,13 @@ class LockTableTests {
 
 	private static final int SEQUENCES = 300;
 
-	private static final LockRequest BOTH = new LockRequest(List.of("key", "other"), "both----", LEASE).withTicket(10);
+	/** The end of the name of a process for which a free key is reserved for 50 ms. */
+	private static final String NEAR = "0032";
 
-	private static final LockRequest OTHER = new LockRequest(List.of("other"), "other---", LEASE).withTicket(20);
+	private static final LockRequest BOTH = new LockRequest(List.of("key", "other"), "both----" + NEAR, LEASE)
+		.withTicket(10);
+
+	private static final LockRequest OTHER = new LockRequest(List.of("other"), "other---" + NEAR, LEASE).withTicket(20);
 
 	private long micros = 1;
 
@@ -73,7 +78,7 @@ class LockTableTests {
 	private final List<String> notified = new ArrayList<>();
 
 	private final LockTable table = new LockTable(() -> this.micros,
-			(key, process, ahead) -> this.notified.add(process + " " + ahead));
+			(key, process, ahead) -> this.notified.add(process.substring(0, 8) + " " + ahead));
 
 	@Test
 	void grantsAFreeKeyToTheFirstInTheQueue() {
@@ -104,6 +109,19 @@ class LockTableTests {
 		this.table.release(second, 0, false);
 		assertThat(acquire(request("third---", 30))).isInstanceOf(Reserved.class);
 		assertThat(acquire(first)).isInstanceOf(Granted.class);
+	}
+
+	@Test
+	void distantWaiterHasItsOwnTimeToClaimTheKey() {
+		LockRequest holder = ask("holder", 1);
+		String process = LockRequest.processName(1, Duration.ofSeconds(1));
+		LockRequest distant = new LockRequest(List.of("key"), process, LEASE).withTicket(10);
+		acquire(distant);
+		this.table.release(holder, 0, false);
+		LockRequest near = ask("near----", 20);
+		this.micros += TimeUnit.MILLISECONDS.toMicros(999);
+		assertThat(acquire(near)).isInstanceOf(Reserved.class);
+		assertThat(acquire(distant)).isInstanceOf(Granted.class);
 	}
 
 	@Test
@@ -209,7 +227,7 @@ class LockTableTests {
 		ask("second--", 20);
 		this.table.release(holder, 0, false);
 		assertThat(this.table.rejoinQueues(holder.withTicket(30))).isEqualTo(2);
-		assertThat(this.table.waiting("key")).containsExactly("first---", "second--", "holder--");
+		assertThat(this.table.waiting("key")).containsExactly("first---" + NEAR, "second--" + NEAR, "holder--" + NEAR);
 	}
 
 	@Test
@@ -219,7 +237,7 @@ class LockTableTests {
 		assertThat(acquire(OTHER)).isInstanceOf(Reserved.class);
 		this.micros += TimeUnit.MILLISECONDS.toMicros(1050);
 		assertThat(acquire(OTHER)).isInstanceOf(Granted.class);
-		assertThat(this.table.waiting("key")).containsExactly("both----");
+		assertThat(this.table.waiting("key")).containsExactly(BOTH.process());
 	}
 
 	@Test
@@ -241,7 +259,7 @@ class LockTableTests {
 	}
 
 	private static LockRequest request(String owner, long ticket) {
-		return new LockRequest(List.of("key"), owner, LEASE).withTicket(ticket);
+		return new LockRequest(List.of("key"), owner + NEAR, LEASE).withTicket(ticket);
 	}
 
 	@Test
@@ -251,7 +269,8 @@ class LockTableTests {
 			MasterProbe probe = MasterProbe.of(redis.get(0));
 			Queue<String> announced = new ConcurrentLinkedQueue<>();
 			for (String process : Sequence.PROCESSES) {
-				subscribe(master, process, (key, ahead) -> announced.add(key + " " + process + " " + ahead));
+				subscribe(master, Sequence.slowed(process),
+						(key, ahead) -> announced.add(key + " " + process + " " + ahead));
 			}
 			for (int seed = 0; seed < SEQUENCES; seed++) {
 				Sequence sequence = new Sequence(seed, master, probe);
@@ -274,7 +293,7 @@ class LockTableTests {
 			await(master.acquire(holder, 1));
 			for (int i = 0; i < 10; i++) {
 				String process = "waiter-" + i;
-				subscribe(master, process, (key, ahead) -> announced.add(process + " " + ahead));
+				subscribe(master, process + NEAR, (key, ahead) -> announced.add(process + " " + ahead));
 				await(master.acquire(ask(process, 10 + i), 1));
 			}
 			this.table.release(holder, 0, false);
@@ -310,7 +329,7 @@ class LockTableTests {
 			await(master.acquire(holder, 1));
 			await(master.acquire(request("crashed-", 10), 1));
 			assertThat(await(master.acquire(alive, 1)).reply().queue().others()).isOne();
-			probe.command("ZINCRBY", "redlock:asked:lock:key", "-11", "crashed-");
+			probe.command("ZINCRBY", "redlock:asked:lock:key", "-11", "crashed-" + NEAR);
 			assertThat(await(master.acquire(alive, 1)).reply().queue().others()).isZero();
 			await(master.release(holder, 0, false));
 			assertThat(await(master.acquire(alive, 1)).reply()).isInstanceOf(Granted.class);
@@ -328,7 +347,7 @@ class LockTableTests {
 			await(master.acquire(holder, 1));
 			await(master.acquire(first, 1));
 			await(master.acquire(request("crashed-", 20), 1));
-			probe.command("ZINCRBY", "redlock:asked:lock:key", "-11", "crashed-");
+			probe.command("ZINCRBY", "redlock:asked:lock:key", "-11", "crashed-" + NEAR);
 			await(master.release(holder, 0, false));
 			assertThat(await(master.acquire(first, 1)).reply()).isInstanceOf(Granted.class);
 			await(master.release(first, 0, false));
@@ -369,7 +388,7 @@ class LockTableTests {
 	private static RedissonMasters scripts(RedisMaster master) {
 		return new RedissonMasters(List.of(new MasterAddress(master.address(), master.address(), null, null, 0)),
 				new RedissonSettings("lock:", Duration.ofSeconds(5), Duration.ofHours(1), Duration.ofMinutes(1),
-						Duration.ofMillis(25 * SLOW_MOTION), false, "test"));
+						Duration.ofSeconds(25), false, "test"));
 	}
 
 	private static void subscribe(LockNode master, String process, ObjIntConsumer<String> listener) {
@@ -389,9 +408,13 @@ class LockTableTests {
 
 		private static final int STEPS = 40;
 
-		private static final List<String> PROCESSES = List.of("process0", "process1", "process2", "process3");
+		private static final List<String> PROCESSES = IntStream.range(0, 4)
+			.mapToObj((i) -> LockRequest.processName(i, Duration.ofMillis((i == 0) ? 30 : 50)))
+			.toList();
 
-		/** A whole reservation expires after three ticks, and a halved one after two. */
+		/**
+		 * A reservation of 50 ms expires after three ticks, and a halved one after two.
+		 */
 		private static final long TICK_MICROS = 20_000;
 
 		/** Ends the reservation of a blocked process, which outlasts all short ticks. */
@@ -477,29 +500,29 @@ class LockTableTests {
 			if (!this.granted.isEmpty() && this.random.nextInt(3) == 0) {
 				LockRequest held = this.granted.remove(0);
 				boolean waiting = this.random.nextBoolean();
-				this.last = "released " + await(this.master.release(held, 0, waiting));
+				this.last = "released " + await(this.master.release(slowed(held), 0, waiting));
 				return "released " + this.table.release(held, 0, waiting);
 			}
 			if (this.random.nextInt(6) == 0) {
-				await(this.master.release(request, 0, false));
+				await(this.master.release(slowed(request), 0, false));
 				this.table.release(request, 0, false);
 				this.last = "left";
 				return "left";
 			}
 			if (this.random.nextInt(6) == 0) {
-				this.last = "behind " + await(this.master.rejoinQueues(request));
+				this.last = "behind " + await(this.master.rejoinQueues(slowed(request)));
 				return "behind " + this.table.rejoinQueues(request);
 			}
 			if (this.random.nextInt(8) == 0) {
 				// the release of a lost round overtakes its request
-				await(this.master.release(request, 1, true));
+				await(this.master.release(slowed(request), 1, true));
 				this.table.release(request, 1, true);
 			}
 			return acquire(request);
 		}
 
 		private String acquire(LockRequest request) {
-			this.last = describe(await(this.master.acquire(request, 1)).reply());
+			this.last = describe(await(this.master.acquire(slowed(request), 1)).reply());
 			String expected = describe(this.table.acquire(request, 1));
 			if (expected.startsWith("granted")) {
 				this.granted.add(request);
@@ -507,10 +530,20 @@ class LockTableTests {
 			return expected;
 		}
 
+		private static LockRequest slowed(LockRequest request) {
+			String owner = request.owner().replace(request.process(), slowed(request.process()));
+			return new LockRequest(request.keys(), owner, request.lease(), request.ticket(), request.tokens());
+		}
+
+		private static String slowed(String process) {
+			return LockRequest.processName(PROCESSES.indexOf(process),
+					LockRequest.reservationOf(process).multipliedBy(SLOW_MOTION));
+		}
+
 		private static String describe(AcquireReply reply) {
 			String queue = " beside " + reply.queue().others() + ", up to " + reply.queue().lastTicket();
 			if (reply instanceof Busy busy) {
-				return "held by " + busy.owner() + queue;
+				return "held by " + busy.owner().substring(busy.owner().indexOf('-')) + queue;
 			}
 			return ((reply instanceof Granted) ? "granted" : reply.toString()) + queue;
 		}

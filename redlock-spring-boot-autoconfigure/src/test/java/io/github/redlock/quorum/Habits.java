@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.github.redlock.quorum.Simulation.Setting;
+import io.github.redlock.quorum.round.QuorumSettings;
 
 /**
  * The workload of a schedule: which keys its processes lock, how many at a time, for how
@@ -45,6 +46,9 @@ final class Habits {
 
 	private static final long MILLIS = SimulatedWorld.MILLIS;
 
+	/** A round trip over this distance takes longer than two usual node timeouts. */
+	private static final long REMOTE = 25 * MILLIS;
+
 	private static final Duration CALM_AT_LEAST = Duration.ofMillis(200);
 
 	private static final long[] CALM_HOLDS = { 2 * MILLIS, 20 * MILLIS, 200 * MILLIS };
@@ -61,6 +65,8 @@ final class Habits {
 	private final boolean calmWithAtLeast;
 
 	private int processes;
+
+	private boolean anyRemote;
 
 	private int uniqueKeys;
 
@@ -98,7 +104,7 @@ final class Habits {
 	 * @return nanoseconds
 	 */
 	long longestGap() {
-		return ((this.processes > FEW_PROCESSES) ? 1000 : 200) * MILLIS;
+		return ((this.processes > FEW_PROCESSES || this.anyRemote) ? 1000 : 200) * MILLIS;
 	}
 
 	/**
@@ -191,8 +197,23 @@ final class Habits {
 	 * @return the latency of each message, in nanoseconds
 	 */
 	long distance() {
+		if (this.setting == Setting.CALM && this.world.chance(0.1)) {
+			this.anyRemote = true;
+			return REMOTE;
+		}
 		boolean far = this.setting == Setting.DISTANT || (this.setting == Setting.CALM && this.world.chance(0.5));
 		return far ? this.world.between(0, 5 * MILLIS) : 0;
+	}
+
+	/**
+	 * Return the settings of a process.
+	 * @param distance its distance from the masters
+	 * @return the usual ones, or a longer node timeout if the distance requires that
+	 */
+	static QuorumSettings settings(long distance) {
+		QuorumSettings usual = Simulation.SETTINGS;
+		return (distance < REMOTE) ? usual : new QuorumSettings(Duration.ofNanos(4 * REMOTE), usual.retryMinDelay(),
+				usual.retryMaxDelay(), usual.maxLease());
 	}
 
 	/**

@@ -204,7 +204,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	 */
 	void queueCrashedProcess(String key) {
 		run(Duration.ofMillis(1));
-		String owner = "%08x".formatted(this.random.nextInt());
+		String owner = LockRequest.processName(this.random.nextInt(), SETTINGS.nodeTimeout());
 		this.table.acquire(new LockRequest(List.of(key), owner, LEASE).withTicket(wallMicros()), 0);
 	}
 

@@ -128,7 +128,7 @@ final class SimulatedClient implements Clocks, Timer {
 					!simulation.setting().hasFaults(), bug))
 			.toList();
 		this.frozenClocks = new FrozenClocks(this.nodes);
-		Quorum right = Quorum.of(this.nodes, Simulation.SETTINGS, this, new EventLoop(Runnable::run, this),
+		Quorum right = Quorum.of(this.nodes, Habits.settings(this.distance), this, new EventLoop(Runnable::run, this),
 				QuorumObserver.NONE);
 		this.limiter = right.limiter();
 		SteadyClocks clocks = (bug == PlantedBug.NO_VALIDITY_CHECK) ? new SteadyClocks(new StoppedClocks(0, 0))

@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 import io.github.redlock.Lease;
 import io.github.redlock.LockBusyException;
 import io.github.redlock.autoconfigure.MasterProbe;
+import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.test.EmbeddedRedLock;
 import io.github.redlock.test.RedisMasters;
 import org.junit.jupiter.api.Tag;
@@ -97,7 +98,7 @@ class CrashedInstanceTests {
 	}
 
 	private void queueCrashedProcess(int ticket) {
-		String process = "%08x".formatted(ticket);
+		String process = LockRequest.processName(ticket, Duration.ofMillis(100));
 		String second = Long.toString(System.currentTimeMillis() / 1000);
 		this.masters.forEach((master) -> {
 			MasterProbe.of(master).command("ZADD", "redlock:queue:" + stored(), Integer.toString(ticket), process);

@@ -17,6 +17,7 @@
 package io.github.redlock.quorum.master;
 
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 
 import io.github.redlock.quorum.time.Durations;
@@ -35,7 +36,9 @@ import io.github.redlock.quorum.time.Durations;
  */
 public record LockRequest(List<String> keys, String owner, Duration lease, long ticket, int tokens) {
 
-	private static final int PROCESS_DIGITS = 8;
+	private static final int RANDOM_DIGITS = 8;
+
+	private static final int PROCESS_DIGITS = 12;
 
 	private static final Duration LONGEST_TOMBSTONE = Duration.ofMinutes(1);
 
@@ -73,6 +76,21 @@ public record LockRequest(List<String> keys, String owner, Duration lease, long 
 	 */
 	public String process() {
 		return this.owner.substring(0, Math.min(PROCESS_DIGITS, this.owner.length()));
+	}
+
+	/**
+	 * Create the name of a process in the queues. It ends with its reservation, since the
+	 * other processes cannot know how far this one is from the masters.
+	 * @param reservation how long a free lock waits for this process once another one has
+	 * requested it; from a millisecond to about a minute
+	 */
+	public static String processName(int random, Duration reservation) {
+		long millis = Math.max(1, Math.min(reservation.toMillis(), Character.MAX_VALUE));
+		return HexFormat.of().toHexDigits(random) + HexFormat.of().toHexDigits((short) millis);
+	}
+
+	public static Duration reservationOf(String process) {
+		return Duration.ofMillis(HexFormat.fromHexDigits(process, RANDOM_DIGITS, PROCESS_DIGITS));
 	}
 
 }

@@ -218,7 +218,7 @@ final class RealMasters implements AutoCloseable {
 		List<Object> keys = List.of(LOCK, "redlock:member", "redlock:replication");
 		String words = String.join("\0", operation, "1", Integer.toString(owner), String.join("\0", arguments))
 				+ "\0".repeat(6 - arguments.length);
-		String lines = raw(master, script, ReturnType.VALUE, keys, words, "test", "run_id 50 60000 60000 1 0");
+		String lines = raw(master, script, ReturnType.VALUE, keys, words, "test", "run_id 60000 60000 1 0");
 		return lines.endsWith("\n1") || lines.contains("\ngranted");
 	}
 
