@@ -33,8 +33,10 @@ public final class KeyRules {
 	/** The maximum length of a key in characters, including its name. */
 	public static final int MAX_LENGTH = 512;
 
-	/** Control characters, line separators and bidirectional formatting characters. */
-	private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\u2028-\\u202E\\u2066-\\u2069]");
+	/**
+	 * Control characters, unpaired surrogates, line separators, bidirectional formats.
+	 */
+	private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cs}\\u2028-\\u202E\\u2066-\\u2069]");
 
 	/** The result of {@link Object#toString()}; that of a hidden class has a suffix. */
 	private static final Pattern IDENTITY = Pattern.compile(
@@ -49,7 +51,7 @@ public final class KeyRules {
 	 * @param key the key
 	 * @return the key
 	 * @throws IllegalArgumentException if the key is null, blank or too long, or contains
-	 * characters that could forge a log line
+	 * characters that could forge a log line or that UTF-8 cannot represent
 	 */
 	public static String check(@Nullable String key) {
 		if (key == null || key.isBlank()) {
@@ -64,15 +66,20 @@ public final class KeyRules {
 	}
 
 	/**
-	 * Check that a text is safe to write to a log.
+	 * Check that a text is safe to write to a log and to a master.
 	 * @param what the description of the text for the message
 	 * @param text the text
 	 * @return the text
 	 * @throws IllegalArgumentException if the text contains characters that could forge a
-	 * log line
+	 * log line, or an unpaired surrogate
 	 */
 	public static String checkCharacters(String what, String text) {
-		for (int i = 0; i < text.length(); i++) {
+		for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
+			if (Character.getType(text.codePointAt(i)) == Character.SURROGATE) {
+				throw new IllegalArgumentException(
+						"%s must not contain half of a surrogate pair, but '%s' does (it is shown as ?); do not cut a text within a character"
+							.formatted(what, printable(text)));
+			}
 			if (isUnprintable(text.charAt(i))) {
 				throw new IllegalArgumentException(
 						"%s must not contain control characters such as line breaks, but '%s' does (they are shown as ?)"
@@ -88,7 +95,7 @@ public final class KeyRules {
 	}
 
 	/**
-	 * Replace characters that could forge a log line.
+	 * Replace characters that could forge a log line, and unpaired surrogates.
 	 * @param text the text
 	 * @return the text, with a question mark in place of each such character
 	 */

@@ -475,6 +475,12 @@ class LockOnRealMastersTests {
 		assertThatIllegalArgumentException().isThrownBy(() -> this.redLock.lock("7\r\nDEL x"))
 			.withMessage("A key must not contain control characters such as line breaks, but '7??DEL x' does "
 					+ "(they are shown as ?)");
+		String emoji = Character.toString(0x1F600);
+		this.redLock.lock(this.key + emoji).acquire().close();
+		assertThatIllegalArgumentException().isThrownBy(() -> this.redLock.lock(emoji + emoji.charAt(0)))
+			.withMessageStartingWith("A key must not contain half of a surrogate pair, but '" + emoji + "?' does");
+		assertThatIllegalArgumentException().isThrownBy(() -> this.redLock.lock(emoji.charAt(1) + "x"))
+			.withMessageContaining("'?x'");
 	}
 
 	private long storedToken(RedisMaster master) {
