@@ -18,6 +18,8 @@ package io.github.redlock.redisson;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufAllocator;
@@ -45,6 +47,9 @@ final class ClientConnections implements NettyHook {
 
 	private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
 
+	private volatile Consumer<Channel> closeAction = (connection) -> {
+	};
+
 	private volatile boolean closed;
 
 	/**
@@ -71,10 +76,25 @@ final class ClientConnections implements NettyHook {
 		this.next.afterChannelInitialization(channel);
 		ConnectionWatch.start(channel, this.settings.connectTimeout().dividedBy(2));
 		this.connections.add(channel);
-		channel.closeFuture().addListener((done) -> this.connections.remove(channel));
+		channel.closeFuture().addListener((done) -> {
+			this.connections.remove(channel);
+			this.closeAction.accept(channel);
+		});
 		if (this.closed) {
 			channel.close();
 		}
+	}
+
+	/**
+	 * Set the action for each connection that is closed by anyone.
+	 * @param action the action, which must not block
+	 */
+	void onClosed(Consumer<Channel> action) {
+		this.closeAction = action;
+	}
+
+	Stream<Channel> all() {
+		return this.connections.stream();
 	}
 
 	/**

@@ -18,10 +18,13 @@ package io.github.redlock.redisson;
 
 import java.lang.reflect.Field;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -31,6 +34,7 @@ import org.redisson.RedissonTopic;
 import org.redisson.api.RTopic;
 import org.redisson.client.RedisConnection;
 import org.redisson.client.RedisConnectionException;
+import org.redisson.client.RedisPubSubConnection;
 import org.redisson.client.WriteRedisConnectionException;
 import org.redisson.client.codec.ByteArrayCodec;
 import org.redisson.client.codec.StringCodec;
@@ -182,6 +186,33 @@ final class MasterClient implements LockScript.Sender {
 	 */
 	void onDisconnected(Runnable action) {
 		this.channel.closeFuture().addListener((closed) -> action.run());
+	}
+
+	/**
+	 * Set the action for when a connection for subscriptions is closed. Redisson tries to
+	 * restore it, but does not report whether that fails.
+	 * @param action receives the names of its channels, and must not block
+	 */
+	void onSubscriptionsLost(Consumer<Set<String>> action) {
+		this.connections.onClosed((closed) -> {
+			Set<String> channels = subscribedChannels(closed);
+			if (!channels.isEmpty()) {
+				action.accept(channels);
+			}
+		});
+	}
+
+	/**
+	 * Close the connections for subscriptions, so that Redisson subscribes again.
+	 */
+	void reconnectSubscriptions() {
+		this.connections.all().filter((each) -> !subscribedChannels(each).isEmpty()).forEach(Channel::close);
+	}
+
+	private static Set<String> subscribedChannels(Channel connection) {
+		return (RedisConnection.<RedisConnection>getFrom(connection) instanceof RedisPubSubConnection subscriber)
+				? subscriber.getChannels().keySet().stream().map(Object::toString).collect(Collectors.toSet())
+				: Set.of();
 	}
 
 	void disconnect() {

@@ -26,6 +26,7 @@ import java.util.function.Function;
 
 import io.github.redlock.quorum.master.ErrorReplyException;
 import io.github.redlock.quorum.time.Futures;
+import io.github.redlock.quorum.time.Timer;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
@@ -244,8 +245,8 @@ final class MasterConnection {
 		this.connectedAction = action;
 	}
 
-	void schedule(Runnable task, Duration delay) {
-		this.resources.schedule(task, delay);
+	Timer.Cancellable schedule(Runnable task, Duration delay) {
+		return this.resources.schedule(task, delay);
 	}
 
 	void scheduleBlocking(Runnable task, Duration delay) {

@@ -19,6 +19,7 @@ package io.github.redlock.redisson;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -34,11 +35,12 @@ import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 import org.redisson.api.RTopic;
+import org.redisson.api.listener.BaseStatusListener;
 
 /**
  * The channel subscriptions of one master. Each attempt is repeated until it succeeds,
- * and when the Redisson client is replaced. Redisson itself subscribes again after a
- * reconnect.
+ * and when the Redisson client is replaced. After a reconnect, Redisson itself subscribes
+ * again, but only once. If that fails, the connection is closed, so that it starts over.
  * <p>
  * All subscriptions share one connection. The first one, whose messages are ignored,
  * keeps it open. All others wait for it, since concurrent ones would each request a
@@ -56,6 +58,8 @@ final class Subscriptions {
 
 	private final MasterConnection connection;
 
+	private final Duration connectTimeout;
+
 	private final Set<Subscription> subscriptions = ConcurrentHashMap.newKeySet();
 
 	/** The client of the first subscription. Guarded by this. */
@@ -67,11 +71,21 @@ final class Subscriptions {
 	/** The latest attempts. A new one waits for the oldest of them. Guarded by this. */
 	private final Queue<CompletableFuture<?>> attempts = new ArrayDeque<>();
 
+	/** Those whose connection was lost, until they are restored. Guarded by this. */
+	private final Set<Subscription> interrupted = new HashSet<>();
+
+	/** Limits the wait for the next of them. Guarded by this. */
+	private Timer.Cancellable restoreTimeout = Timer.Cancellable.NONE;
+
 	// guarded by this
 	private final OutageLogger outage;
 
-	Subscriptions(MasterConnection connection) {
+	/** Whether a failure was logged since the last success. Guarded by this. */
+	private boolean failing;
+
+	Subscriptions(MasterConnection connection, Duration connectTimeout) {
 		this.connection = connection;
+		this.connectTimeout = connectTimeout;
 		this.outage = new OutageLogger(Clocks.system(), Level.DEBUG, "it notifies this instance again",
 				"The Redis master " + connection.name() + " notifies this instance of free locks again");
 		connection.onConnected(() -> {
@@ -81,16 +95,27 @@ final class Subscriptions {
 		});
 	}
 
+	// a subscription succeeds only once, which may be too early to end the outage
 	private synchronized void succeeded() {
-		this.outage.succeeded();
+		if (this.failing) {
+			this.failing = false;
+			this.connection.schedule(this::endOutage, OutageLogger.QUIET);
+		}
 	}
 
-	private void failed(Throwable failure) {
+	private synchronized void endOutage() {
+		if (!this.failing) {
+			this.outage.succeeded();
+		}
+	}
+
+	private void failed(String reason) {
 		if (this.connection.client() != null) {
 			String message = ("The Redis master %s does not notify this instance of free locks (%s): callers that wait may notice "
 					+ "a release up to a second later")
-				.formatted(this.connection.name(), reason(Futures.unwrap(failure)));
+				.formatted(this.connection.name(), reason);
 			synchronized (this) {
+				this.failing = true;
 				this.outage.failed("subscription", message);
 			}
 		}
@@ -98,6 +123,41 @@ final class Subscriptions {
 
 	private static String reason(Throwable failure) {
 		return RedissonLockNode.isErrorReply(failure) ? ServerError.textWithAdvice(failure) : "no answer";
+	}
+
+	private synchronized void lost(MasterClient by, Set<String> channels) {
+		boolean restoring = !this.interrupted.isEmpty();
+		if (this.client != null && by.sharesSubscriptions(this.client)) {
+			this.subscriptions.stream()
+				.filter((each) -> channels.contains(each.channel))
+				.forEach(this.interrupted::add);
+		}
+		if (!restoring) {
+			restartRestoreTimeout();
+		}
+	}
+
+	// each one restarts the timeout, since Redisson restores thousands one by one
+	private synchronized void stopAwaiting(Subscription subscription) {
+		if (this.interrupted.remove(subscription)) {
+			restartRestoreTimeout();
+		}
+	}
+
+	private synchronized void restartRestoreTimeout() {
+		this.restoreTimeout.cancel();
+		if (!this.interrupted.isEmpty()) {
+			this.restoreTimeout = this.connection.schedule(this::notRestored, this.connectTimeout);
+		}
+	}
+
+	private void notRestored() {
+		failed("the subscription was lost, and has not been restored yet");
+		MasterClient current = this.connection.client();
+		if (current != null) {
+			current.reconnectSubscriptions();
+		}
+		restartRestoreTimeout();
 	}
 
 	private void prepare() {
@@ -112,6 +172,7 @@ final class Subscriptions {
 		if (this.client == null || !current.sharesSubscriptions(this.client) || this.first.isCompletedExceptionally()) {
 			this.client = current;
 			this.attempts.clear();
+			current.onSubscriptionsLost((channels) -> lost(current, channels));
 			this.first = current.topic(LockKeys.IDLE_CHANNEL).addListenerAsync(String.class, (name, message) -> {
 			}).toCompletableFuture().handle((id, failure) -> {
 				if (failure != null && !RedissonLockNode.isErrorReply(Futures.unwrap(failure))) {
@@ -127,7 +188,7 @@ final class Subscriptions {
 	 * Begin an attempt once the connection is open, and few others are in progress.
 	 * @param attempt returns a future that completes when it has ended
 	 */
-	private CompletableFuture<?> enqueue(MasterClient current, Supplier<CompletionStage<Void>> attempt) {
+	private CompletableFuture<?> enqueue(MasterClient current, Supplier<CompletionStage<?>> attempt) {
 		CompletableFuture<Void> begun = new CompletableFuture<>();
 		CompletableFuture<?> ended;
 		synchronized (this) {
@@ -145,8 +206,8 @@ final class Subscriptions {
 	/**
 	 * Subscribe to a channel.
 	 * @param channel the name of the channel
-	 * @param subscribed runs on any thread when the subscription is active, and again
-	 * after a new client has subscribed
+	 * @param subscribed runs on any thread when the subscription is active, and each time
+	 * it has been restored
 	 * @param listener receives each message, on any thread
 	 * @return a handle to unsubscribe
 	 */
@@ -160,7 +221,7 @@ final class Subscriptions {
 	/**
 	 * The subscription to one channel.
 	 */
-	private final class Subscription implements Timer.Cancellable {
+	private final class Subscription extends BaseStatusListener implements Timer.Cancellable {
 
 		private final String channel;
 
@@ -199,10 +260,11 @@ final class Subscriptions {
 				}
 				this.client = current;
 			}
+			stopAwaiting(this);
 			Futures.done()
 				.thenCompose((begun) -> enqueue(current, () -> isCancelled() ? Futures.done() : attempt(current)))
 				.exceptionally((failure) -> {
-					failed(failure);
+					failed(reason(Futures.unwrap(failure)));
 					retry(current);
 					return null;
 				});
@@ -212,18 +274,28 @@ final class Subscriptions {
 			return this.cancelled;
 		}
 
-		private CompletionStage<Void> attempt(MasterClient current) {
+		private CompletionStage<?> attempt(MasterClient current) {
 			RTopic topic = current.topic(this.channel);
 			return topic.addListenerAsync(String.class, (name, message) -> this.messages.accept(message))
-				.thenAccept((id) -> {
-					if (activate(current, () -> topic.removeListenerAsync(id))) {
-						succeeded();
-						this.subscribed.run();
+				.thenCompose((listener) -> topic.addListenerAsync(this).whenComplete((statusListener, failure) -> {
+					if (failure != null) {
+						topic.removeListenerAsync(listener);
+					}
+					else if (activate(current, () -> topic.removeListenerAsync(listener, statusListener))) {
+						onSubscribe(this.channel);
 					}
 					else {
-						topic.removeListenerAsync(id);
+						topic.removeListenerAsync(listener, statusListener);
 					}
-				});
+				}));
+		}
+
+		// Redisson calls this, too, when it has subscribed again after a reconnect
+		@Override
+		public void onSubscribe(String name) {
+			stopAwaiting(this);
+			succeeded();
+			this.subscribed.run();
 		}
 
 		private synchronized boolean activate(MasterClient current, Runnable unsubscribe) {
@@ -252,6 +324,7 @@ final class Subscriptions {
 				unsubscribe = this.end;
 			}
 			Subscriptions.this.subscriptions.remove(this);
+			stopAwaiting(this);
 			unsubscribe.run();
 		}
 

@@ -31,10 +31,10 @@ import io.github.redlock.quorum.time.Clocks;
  */
 public final class OutageLogger {
 
-	private static final Logger logger = System.getLogger(OutageLogger.class.getName());
-
 	/** The time without failures before a success ends the outage. */
-	private static final Duration QUIET = Duration.ofSeconds(5);
+	public static final Duration QUIET = Duration.ofSeconds(5);
+
+	private static final Logger logger = System.getLogger(OutageLogger.class.getName());
 
 	private final Clocks clocks;
 
