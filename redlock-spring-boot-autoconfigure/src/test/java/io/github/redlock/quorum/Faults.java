@@ -60,19 +60,21 @@ final class Faults {
 	}
 
 	void begin() {
-		this.world.after(this.world.between(0, 5 * this.pace), this::failOrRecover);
+		rotate();
 		this.world.after(this.world.between(0, 5 * this.pace), this::pause);
 	}
 
 	/**
-	 * Let a minority of the masters fail for the rest of the schedule, or changing ones
-	 * for a moment each. The network to the others stays reliable.
+	 * Let masters fail and recover, a minority at a time.
+	 */
+	void rotate() {
+		this.world.after(this.world.between(0, 5 * this.pace), this::failOrRecover);
+	}
+
+	/**
+	 * Let a minority of the masters fail, become slow, or be cut off from some processes.
 	 */
 	void degrade() {
-		if (this.world.chance(0.5)) {
-			this.world.after(this.world.between(0, 5 * this.pace), this::failOrRecover);
-			return;
-		}
 		for (SimulatedMaster master : this.masters.subList(0, this.maxFaultyMasters)) {
 			this.world.after(this.world.between(0, 20 * this.pace), () -> degrade(master));
 		}

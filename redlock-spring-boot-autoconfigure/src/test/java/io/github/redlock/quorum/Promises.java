@@ -110,6 +110,9 @@ final class Promises {
 
 	private boolean suspended;
 
+	/** For how much longer than usual a free lock may be idle, in nanoseconds. */
+	private long idleAllowance;
+
 	/**
 	 * Start checking.
 	 * @param setting the setting
@@ -144,6 +147,14 @@ final class Promises {
 		if (this.violation != null) {
 			throw new AssertionError(this.violation);
 		}
+	}
+
+	/**
+	 * Record that masters fail one after another. A process may then lack the
+	 * subscription on one that it needs, and ask only after a second.
+	 */
+	void expectMissedAnnouncements() {
+		this.idleAllowance = 1000 * MILLIS;
 	}
 
 	/**
@@ -358,7 +369,8 @@ final class Promises {
 					"the token " + lease.token() + " on '" + key + "' was issued twice (S3)");
 		}
 		long free = this.world.now() - this.freeSince;
-		require(!isCalm() || free <= this.habits.longestGap(), "nobody had the lock for " + free / MILLIS + " ms");
+		require(!isCalm() || free <= this.habits.longestGap() + this.idleAllowance,
+				"nobody had the lock for " + free / MILLIS + " ms");
 		require(!isCalm() || free >= -LARGEST_DRIFT, "a lock was granted " + -free / MILLIS + " ms too early");
 		if (this.setting == Setting.DISTANT) {
 			checkHandOver(client, request.process(), free);
@@ -402,8 +414,9 @@ final class Promises {
 	void waited(long nanos, Duration waitFor) {
 		require(nanos <= waitFor.toNanos() + LONGEST_OVERTIME,
 				"waited for " + nanos / MILLIS + " ms, not " + waitFor.toMillis() + " (L3)");
-		require(this.setting != Setting.MIXED || waitFor.isZero() || nanos < waitFor.toNanos() / 10 * 9,
-				"a caller starved for " + nanos / MILLIS + " ms (L4)");
+		// beside a failed master, a false alarm can cost the quorum
+		require(this.setting != Setting.MIXED || this.falseAlarm || waitFor.isZero()
+				|| nanos < waitFor.toNanos() / 10 * 9, "a caller starved for " + nanos / MILLIS + " ms (L4)");
 	}
 
 	void failed(Throwable failure) {

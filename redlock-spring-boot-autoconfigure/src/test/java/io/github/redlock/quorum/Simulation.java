@@ -156,7 +156,11 @@ final class Simulation {
 		if (this.setting.hasFaults()) {
 			this.faults.begin();
 		}
-		if (this.degraded) {
+		if (this.degraded && this.world.chance(0.5)) {
+			this.faults.rotate();
+			this.promises.expectMissedAnnouncements();
+		}
+		else if (this.degraded) {
 			this.faults.degrade();
 		}
 		if (this.setting == Setting.ERRATIC_CLOCK) {
@@ -261,7 +265,7 @@ final class Simulation {
 
 		/**
 		 * The callers of {@link #CALM} or {@link #MIXED}, while a minority of the masters
-		 * fails. The same checks apply.
+		 * fails. The network to the others is reliable.
 		 */
 		DEGRADED,
 
