@@ -82,6 +82,13 @@ class InspectionTests {
 		assertThat(inspect(answering(holder), answering(contender), answering(holder))).isCompletedWithValue(holder);
 	}
 
+	@Test
+	void ignoresWaitersThatOnlyOneMasterReports() {
+		Busy crowded = new Busy(HELD.remaining(), HELD.token(), HELD.owner(), new QueueState(4, 1), null, false);
+		assertThat(inspect(answering(HELD), answering(crowded), answering(HELD))).isCompletedWithValue(HELD);
+		assertThat(inspect(answering(crowded), answering(HELD), answering(FREE))).isCompletedWithValue(HELD);
+	}
+
 	private static RecordingMaster heldWith(long token) {
 		return answering(new Busy(HELD.remaining(), token, HELD.owner(), QueueState.NONE, null, false));
 	}
