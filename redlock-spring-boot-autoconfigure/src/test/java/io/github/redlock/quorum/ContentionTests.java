@@ -151,6 +151,17 @@ class ContentionTests {
 	}
 
 	@Test
+	void singleAttemptOutlastsCrashedProcessesWithALongerNodeTimeout() {
+		Lease holder = holdA();
+		IntStream.range(0, 3).forEach((i) -> this.world.queueCrashedProcess("a", Duration.ofSeconds(2)));
+		holder.close();
+		CompletableFuture<Lease> attempt = laterProcess().acquireAsync(List.of("a"),
+				PATIENT.withWaitFor(Duration.ZERO));
+		this.world.run(Duration.ofSeconds(4));
+		assertThat(attempt).succeedsWithin(Duration.ZERO);
+	}
+
+	@Test
 	void waiterGivesUpOnTimeIfTheHolderIsKnown() {
 		holdA();
 		Duration wait = Duration.ofMillis(6500);

@@ -203,8 +203,12 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	 * @param key the key
 	 */
 	void queueCrashedProcess(String key) {
+		queueCrashedProcess(key, SETTINGS.nodeTimeout());
+	}
+
+	void queueCrashedProcess(String key, Duration reservation) {
 		run(Duration.ofMillis(1));
-		String owner = LockRequest.processName(this.random.nextInt(), SETTINGS.nodeTimeout());
+		String owner = LockRequest.processName(this.random.nextInt(), reservation);
 		this.table.acquire(new LockRequest(List.of(key), owner, LEASE).withTicket(wallMicros()), 0);
 	}
 

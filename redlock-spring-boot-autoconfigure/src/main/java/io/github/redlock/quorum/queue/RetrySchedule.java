@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
+import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.Reserved;
 import io.github.redlock.quorum.master.LockRequest;
@@ -57,11 +58,10 @@ public final class RetrySchedule {
 	private static final int RETRIES_FOR_SPLIT_VOTE = 4;
 
 	/**
-	 * How many call timeouts it may take to evict crashed processes. Each eviction halves
-	 * the next reservation, so these last two call timeouts in total. The rest is for the
-	 * rounds.
+	 * How many whole reservations it may take to evict crashed processes. Each eviction
+	 * halves the next one, so they add up to two. The rest is for the rounds.
 	 */
-	private static final int TIMEOUTS_FOR_EVICTIONS = 4;
+	private static final int RESERVATIONS_FOR_EVICTIONS = 4;
 
 	private final Quorum quorum;
 
@@ -102,6 +102,9 @@ public final class RetrySchedule {
 
 	/** When the first of them was scheduled, by the monotonic clock. */
 	private long overtimeStart;
+
+	/** The longest one since then, in nanoseconds. Distant processes have longer ones. */
+	private long longestReservation;
 
 	private Timer.Cancellable foreignReleases = Timer.Cancellable.NONE;
 
@@ -219,8 +222,10 @@ public final class RetrySchedule {
 		long now = this.quorum.clocks().nanoTime();
 		if (this.extraRounds == 0) {
 			this.overtimeStart = now;
+			this.longestReservation = this.quorum.callTimeout().toNanos();
 		}
-		if (!isWorthAnExtraRound(lost, (now - this.overtimeStart) / this.quorum.callTimeout().toNanos())) {
+		this.longestReservation = Math.max(this.longestReservation, lost.replies().max(RetrySchedule::reservedNanos));
+		if (!isWorthAnExtraRound(lost, now - this.overtimeStart)) {
 			return false;
 		}
 		this.extraRounds++;
@@ -228,13 +233,18 @@ public final class RetrySchedule {
 		return true;
 	}
 
-	private boolean isWorthAnExtraRound(Round lost, long elapsedCallTimeouts) {
+	private static long reservedNanos(AcquireReply reply) {
+		Duration left = (reply instanceof Reserved) ? reply.remaining() : null;
+		return (left != null) ? left.toNanos() : 0;
+	}
+
+	private boolean isWorthAnExtraRound(Round lost, long elapsedNanos) {
 		if (lost.replies().isReservedForBlockedProcess()) {
 			// if that process does not wait either, it leaves within one call
-			return elapsedCallTimeouts < 1;
+			return elapsedNanos < this.quorum.callTimeout().toNanos();
 		}
 		boolean evicting = !lost.replies().masters(Reserved.class::isInstance).isEmpty()
-				&& elapsedCallTimeouts < TIMEOUTS_FOR_EVICTIONS;
+				&& elapsedNanos < RESERVATIONS_FOR_EVICTIONS * this.longestReservation;
 		return lost.isLossTransient() && (this.extraRounds < RETRIES_FOR_SPLIT_VOTE || evicting);
 	}
 
