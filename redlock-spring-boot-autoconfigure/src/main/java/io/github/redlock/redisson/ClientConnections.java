@@ -19,7 +19,6 @@ package io.github.redlock.redisson;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufAllocator;
@@ -91,10 +90,6 @@ final class ClientConnections implements NettyHook {
 	 */
 	void onClosed(Consumer<Channel> action) {
 		this.closeAction = action;
-	}
-
-	Stream<Channel> all() {
-		return this.connections.stream();
 	}
 
 	/**

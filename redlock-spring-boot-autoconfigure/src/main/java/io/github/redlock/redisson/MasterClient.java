@@ -195,24 +195,11 @@ final class MasterClient implements LockScript.Sender {
 	 */
 	void onSubscriptionsLost(Consumer<Set<String>> action) {
 		this.connections.onClosed((closed) -> {
-			Set<String> channels = subscribedChannels(closed);
-			if (!channels.isEmpty()) {
-				action.accept(channels);
+			if (RedisConnection.<RedisConnection>getFrom(closed) instanceof RedisPubSubConnection subscriber) {
+				action.accept(
+						subscriber.getChannels().keySet().stream().map(Object::toString).collect(Collectors.toSet()));
 			}
 		});
-	}
-
-	/**
-	 * Close the connections for subscriptions, so that Redisson subscribes again.
-	 */
-	void reconnectSubscriptions() {
-		this.connections.all().filter((each) -> !subscribedChannels(each).isEmpty()).forEach(Channel::close);
-	}
-
-	private static Set<String> subscribedChannels(Channel connection) {
-		return (RedisConnection.<RedisConnection>getFrom(connection) instanceof RedisPubSubConnection subscriber)
-				? subscriber.getChannels().keySet().stream().map(Object::toString).collect(Collectors.toSet())
-				: Set.of();
 	}
 
 	void disconnect() {

@@ -222,7 +222,8 @@ public final class RedissonMasters implements Masters {
 		servers.setSubscriptionMode(SubscriptionMode.MASTER);
 		servers.setMasterConnectionPoolSize(1);
 		servers.setMasterConnectionMinimumIdleSize(1);
-		servers.setSubscriptionConnectionPoolSize(1);
+		// after a failover, the two usual subscriptions each request a connection at once
+		servers.setSubscriptionConnectionPoolSize(2);
 		servers.setSubscriptionConnectionMinimumIdleSize(0);
 		return servers;
 	}

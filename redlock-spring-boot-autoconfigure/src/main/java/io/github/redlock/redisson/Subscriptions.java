@@ -20,6 +20,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -39,10 +40,11 @@ import org.redisson.api.listener.BaseStatusListener;
 
 /**
  * The channel subscriptions of one master. Each attempt is repeated until it succeeds,
- * and when the Redisson client is replaced. After a reconnect, Redisson itself subscribes
- * again, but only once. If that fails, the connection is closed, so that it starts over.
+ * and when the Redisson client is replaced. After a reconnect or a failover, Redisson
+ * itself subscribes again, but may give up silently. So a subscription that is not
+ * restored within the connect timeout begins anew.
  * <p>
- * All subscriptions share one connection. The first one, whose messages are ignored,
+ * The subscriptions share one connection. The first one, whose messages are ignored,
  * keeps it open. All others wait for it, since concurrent ones would each request a
  * connection of their own.
  */
@@ -71,7 +73,7 @@ final class Subscriptions {
 	/** The latest attempts. A new one waits for the oldest of them. Guarded by this. */
 	private final Queue<CompletableFuture<?>> attempts = new ArrayDeque<>();
 
-	/** Those whose connection was lost, until they are restored. Guarded by this. */
+	/** Those that Redisson has lost, until they are restored. Guarded by this. */
 	private final Set<Subscription> interrupted = new HashSet<>();
 
 	/** Limits the wait for the next of them. Guarded by this. */
@@ -109,11 +111,11 @@ final class Subscriptions {
 		}
 	}
 
-	private void failed(String reason) {
+	private void failed(Throwable failure) {
 		if (this.connection.client() != null) {
 			String message = ("The Redis master %s does not notify this instance of free locks (%s): callers that wait may notice "
 					+ "a release up to a second later")
-				.formatted(this.connection.name(), reason);
+				.formatted(this.connection.name(), reason(Futures.unwrap(failure)));
 			synchronized (this) {
 				this.failing = true;
 				this.outage.failed("subscription", message);
@@ -125,14 +127,14 @@ final class Subscriptions {
 		return RedissonLockNode.isErrorReply(failure) ? ServerError.textWithAdvice(failure) : "no answer";
 	}
 
-	private synchronized void lost(MasterClient by, Set<String> channels) {
-		boolean restoring = !this.interrupted.isEmpty();
+	private synchronized void connectionLost(MasterClient by, Set<String> channels) {
 		if (this.client != null && by.sharesSubscriptions(this.client)) {
-			this.subscriptions.stream()
-				.filter((each) -> channels.contains(each.channel))
-				.forEach(this.interrupted::add);
+			this.subscriptions.stream().filter((each) -> channels.contains(each.channel)).forEach(this::awaitRestore);
 		}
-		if (!restoring) {
+	}
+
+	private synchronized void awaitRestore(Subscription subscription) {
+		if (this.interrupted.add(subscription) && this.interrupted.size() == 1) {
 			restartRestoreTimeout();
 		}
 	}
@@ -144,20 +146,20 @@ final class Subscriptions {
 		}
 	}
 
-	private synchronized void restartRestoreTimeout() {
+	private void restartRestoreTimeout() {
 		this.restoreTimeout.cancel();
 		if (!this.interrupted.isEmpty()) {
-			this.restoreTimeout = this.connection.schedule(this::notRestored, this.connectTimeout);
+			this.restoreTimeout = this.connection.schedule(this::restartInterrupted, this.connectTimeout);
 		}
 	}
 
-	private void notRestored() {
-		failed("the subscription was lost, and has not been restored yet");
-		MasterClient current = this.connection.client();
-		if (current != null) {
-			current.reconnectSubscriptions();
+	private void restartInterrupted() {
+		List<Subscription> overdue;
+		synchronized (this) {
+			overdue = List.copyOf(this.interrupted);
+			this.interrupted.clear();
 		}
-		restartRestoreTimeout();
+		overdue.forEach(Subscription::restart);
 	}
 
 	private void prepare() {
@@ -172,7 +174,7 @@ final class Subscriptions {
 		if (this.client == null || !current.sharesSubscriptions(this.client) || this.first.isCompletedExceptionally()) {
 			this.client = current;
 			this.attempts.clear();
-			current.onSubscriptionsLost((channels) -> lost(current, channels));
+			current.onSubscriptionsLost((channels) -> connectionLost(current, channels));
 			this.first = current.topic(LockKeys.IDLE_CHANNEL).addListenerAsync(String.class, (name, message) -> {
 			}).toCompletableFuture().handle((id, failure) -> {
 				if (failure != null && !RedissonLockNode.isErrorReply(Futures.unwrap(failure))) {
@@ -234,9 +236,10 @@ final class Subscriptions {
 		 */
 		private @Nullable MasterClient client;
 
-		/** Ends the subscription, once it is active. Guarded by this. */
-		private Runnable end = () -> {
-		};
+		/**
+		 * Ends the subscription, or {@code null} unless it is active. Guarded by this.
+		 */
+		private @Nullable Runnable end;
 
 		// guarded by this
 		private boolean cancelled;
@@ -259,12 +262,12 @@ final class Subscriptions {
 					return;
 				}
 				this.client = current;
+				this.end = null;
 			}
-			stopAwaiting(this);
 			Futures.done()
 				.thenCompose((begun) -> enqueue(current, () -> isCancelled() ? Futures.done() : attempt(current)))
 				.exceptionally((failure) -> {
-					failed(reason(Futures.unwrap(failure)));
+					failed(failure);
 					retry(current);
 					return null;
 				});
@@ -298,6 +301,30 @@ final class Subscriptions {
 			this.subscribed.run();
 		}
 
+		// Redisson unsubscribes before it moves a subscription to another server
+		@Override
+		public void onUnsubscribe(String name) {
+			awaitRestore(this);
+		}
+
+		/**
+		 * Unsubscribe and begin anew, unless an attempt is in progress or has been
+		 * scheduled.
+		 */
+		void restart() {
+			Runnable unsubscribe;
+			synchronized (this) {
+				unsubscribe = this.end;
+				if (unsubscribe == null) {
+					return;
+				}
+				this.end = null;
+				this.client = null;
+			}
+			unsubscribe.run();
+			begin();
+		}
+
 		private synchronized boolean activate(MasterClient current, Runnable unsubscribe) {
 			boolean active = (!this.cancelled && this.client == current);
 			if (active) {
@@ -322,10 +349,12 @@ final class Subscriptions {
 			synchronized (this) {
 				this.cancelled = true;
 				unsubscribe = this.end;
+				this.end = null;
 			}
 			Subscriptions.this.subscriptions.remove(this);
-			stopAwaiting(this);
-			unsubscribe.run();
+			if (unsubscribe != null) {
+				unsubscribe.run();
+			}
 		}
 
 	}

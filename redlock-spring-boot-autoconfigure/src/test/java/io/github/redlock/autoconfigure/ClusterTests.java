@@ -19,14 +19,21 @@ package io.github.redlock.autoconfigure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 
 import io.github.redlock.Lease;
 import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.RedLockClient;
+import io.github.redlock.redisson.MasterAddress;
+import io.github.redlock.redisson.MasterCredentials;
+import io.github.redlock.redisson.RedissonMasters;
+import io.github.redlock.redisson.RedissonSettings;
+import io.github.redlock.redisson.Topology;
 import io.github.redlock.test.RedisMaster;
 import io.github.redlock.test.RedisMasters;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.WebApplicationType;
@@ -156,6 +163,25 @@ class ClusterTests {
 		assertThat(time).isGreaterThan(QUARANTINE);
 		System.out.printf("Without locks after a slot has moved: %d ms, 3000 of them in quarantine%n", time.toMillis());
 		next.close();
+	}
+
+	// without a client, whose requests would notice the move before Redisson does
+	@Test
+	@Tag("long")
+	void keepsAllSubscriptionsIfRedissonNoticesThatTheSlotHasMoved() {
+		MasterAddress address = new MasterAddress("cluster", List.of("redis://" + cluster.endpoint()), Topology.CLUSTER,
+				null, () -> new MasterCredentials(null, null), 0, null);
+		Duration second = Duration.ofSeconds(1);
+		try (RedissonMasters masters = new RedissonMasters(List.of(address),
+				new RedissonSettings("lock:", second, LONG, QUARANTINE, second, false, "test"))) {
+			List<String> keys = List.of("a", "b", "c", "d", "e");
+			masters.nodes().get(0).subscribeToReleases(keys, () -> {
+			});
+			Callable<Long> subscribed = () -> MasterProbe.of(cluster.owner()).channels("redisson_lock__channel:*");
+			await().atMost(LONG).until(subscribed, (channels) -> channels == keys.size());
+			cluster.moveSlot();
+			await().atMost(LONG).until(subscribed, (channels) -> channels == keys.size());
+		}
 	}
 
 	@Test
