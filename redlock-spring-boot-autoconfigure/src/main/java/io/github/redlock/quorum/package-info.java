@@ -106,8 +106,9 @@
  * <li>How a lock is restored on a master that lacks it: {@code LeaseKeeper.repair}.
  * <li>How many callers of one process may pass on a lock, and for how long: the constants
  * in {@code Grant}.
- * <li>How long a free lock is reserved for the first process in the queue: each process
- * chooses that with its name, in {@code AcquisitionContext.of}.
+ * <li>How long a free lock is reserved for the first process in the queue: twice its own
+ * node timeout, which {@code AcquisitionContext.of} encodes in its name.
+ * {@code RetrySchedule.retryInOvertime} outlasts that.
  * <li>When a silent process is removed from a queue, and how many are notified of a
  * release: the scripts {@code locks.lua} and {@code break.lua}, and their counterparts
  * {@code memory.ProcessQueue} and {@code memory.LockTable}.

@@ -85,9 +85,9 @@ local function voting(time)
 
   -- Decides about a run of the server that does not vote yet. Returns the reply to an acquisition, or nil if the run votes from now on.
   -- An inspection has a lease of 0 ms.
-  local function recover(lease, member, recovery, blank)
+  local function admit_or_quarantine(lease, member, recovery, blank)
     local now = time[1] * 1000000 + time[2]
-    local voter, quarantined = unpack(call('mget', member, recovery))
+    local voter, record = unpack(call('mget', member, recovery))
     local server = call('info', 'server')
     local run = string.match(group and info or server, run_field .. ':(%w+)')
 
@@ -133,14 +133,14 @@ local function voting(time)
       return math.min(new_end - agreed_time, quarantine * 1000), string.format('%.0f', new_end)
     end
 
-    if not voter and not quarantined then
+    if not voter and not record then
       return report_blank()
     end
     -- the fields of redlock:recovery are described at the top
-    local recovering, own_end, step, stored_end = string.match(quarantined or '', '(%w+) (%d+) ?(%-?%d*) ?(%d*)')
-    if recovering ~= run then
+    local quarantined_run, own_end, step, stored_end = string.match(record or '', '(%w+) (%d+) ?(%-?%d*) ?(%d*)')
+    if quarantined_run ~= run then
       own_end = begin_quarantine(own_end)
-      step, stored_end = recovering == 'none' and step or '0', ''
+      step, stored_end = quarantined_run == 'none' and step or '0', ''
     end
 
     -- This master's clock may be set during the quarantine. So the time on which the masters agree must have passed the end as well.
@@ -149,7 +149,7 @@ local function voting(time)
     local agreed_left, agreed_end = by_agreed_time(stored_end, own_end - now)
     local left = math.max(own_end - now, agreed_left)
     local updated = string.format('%s %.0f %s %s', run, own_end, step, agreed_end)
-    if updated ~= quarantined then
+    if updated ~= record then
       -- an inspection of a master with data must succeed even if the server rejects writes
       redis[lease == '0' and 'pcall' or 'call']('set', recovery, updated)
     end
@@ -169,7 +169,7 @@ local function voting(time)
     if group and not is_followed() and call('exists', member, prefix .. 'recovery') > 0 then
       return 'unreplicated'
     end
-    return not admitted and recover(lease, member, prefix .. 'recovery', prefix .. 'blank') or nil
+    return not admitted and admit_or_quarantine(lease, member, prefix .. 'recovery', prefix .. 'blank') or nil
   end
 
   -- The primary of a group may have forgotten a lock of another owner while it does not vote. So its reply is neither a vote nor a loss.
@@ -328,7 +328,7 @@ local function occupancy(time)
       end
       queues().leave(lock, head)
       head = call('zrange', queue, '0', '0')[1]
-      -- others may have crashed with it
+      -- others may have crashed with it; a distant one that has not returns with its ticket
       limit = math.ceil(math.min(length, full_reservation(reserved_for)) / 2)
     end
     if head == process then

@@ -103,7 +103,7 @@ public final class RetrySchedule {
 	/** When the first of them was scheduled, by the monotonic clock. */
 	private long overtimeStart;
 
-	/** The longest one since then, in nanoseconds. Distant processes have longer ones. */
+	/** The longest reservation that masters have reported since then, in nanoseconds. */
 	private long longestReservation;
 
 	private Timer.Cancellable foreignReleases = Timer.Cancellable.NONE;
