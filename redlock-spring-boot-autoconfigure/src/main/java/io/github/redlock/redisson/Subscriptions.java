@@ -35,8 +35,6 @@ import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
-import org.redisson.api.RTopic;
-import org.redisson.api.listener.BaseStatusListener;
 
 /**
  * The channel subscriptions of one master. Each attempt is repeated until it succeeds,
@@ -44,9 +42,9 @@ import org.redisson.api.listener.BaseStatusListener;
  * itself subscribes again, but may give up silently. So a subscription that is not
  * restored within the connect timeout begins anew.
  * <p>
- * The subscriptions share one connection. The first one, whose messages are ignored,
- * keeps it open. All others wait for it, since concurrent ones would each request a
- * connection of their own.
+ * The subscriptions share one connection. An idle one, whose messages are ignored, keeps
+ * it open. All others wait for it, since concurrent ones would each request a connection
+ * of their own.
  */
 final class Subscriptions {
 
@@ -64,11 +62,11 @@ final class Subscriptions {
 
 	private final Set<Subscription> subscriptions = ConcurrentHashMap.newKeySet();
 
-	/** The client of the first subscription. Guarded by this. */
+	/** The client of the idle subscription. Guarded by this. */
 	private @Nullable MasterClient client;
 
 	// guarded by this
-	private CompletableFuture<?> first = Futures.done();
+	private CompletableFuture<?> idleSubscription = Futures.done();
 
 	/** The latest attempts. A new one waits for the oldest of them. Guarded by this. */
 	private final Queue<CompletableFuture<?>> attempts = new ArrayDeque<>();
@@ -165,36 +163,40 @@ final class Subscriptions {
 	private void prepare() {
 		MasterClient current = this.connection.client();
 		if (current != null) {
-			first(current);
+			ensureIdleSubscription(current);
 		}
 	}
 
 	// an error reply, such as a missing permission, concerns only this channel
-	private synchronized CompletableFuture<?> first(MasterClient current) {
-		if (this.client == null || !current.sharesSubscriptions(this.client) || this.first.isCompletedExceptionally()) {
+	private synchronized CompletableFuture<?> ensureIdleSubscription(MasterClient current) {
+		if (this.client == null || !current.sharesSubscriptions(this.client)
+				|| this.idleSubscription.isCompletedExceptionally()) {
 			this.client = current;
 			this.attempts.clear();
 			current.onSubscriptionsLost((channels) -> connectionLost(current, channels));
-			this.first = current.topic(LockKeys.IDLE_CHANNEL).addListenerAsync(String.class, (name, message) -> {
-			}).toCompletableFuture().handle((id, failure) -> {
-				if (failure != null && !RedissonLockNode.isErrorReply(Futures.unwrap(failure))) {
-					throw new CompletionException(failure);
-				}
-				return id;
-			});
+			this.idleSubscription = current.topic(LockKeys.IDLE_CHANNEL)
+				.addListenerAsync(String.class, (name, message) -> {
+				})
+				.toCompletableFuture()
+				.handle((id, failure) -> {
+					if (failure != null && !RedissonLockNode.isErrorReply(Futures.unwrap(failure))) {
+						throw new CompletionException(failure);
+					}
+					return id;
+				});
 		}
-		return this.first;
+		return this.idleSubscription;
 	}
 
 	/**
 	 * Begin an attempt once the connection is open, and few others are in progress.
 	 * @param attempt returns a future that completes when it has ended
 	 */
-	private CompletableFuture<?> enqueue(MasterClient current, Supplier<CompletionStage<?>> attempt) {
+	private CompletableFuture<?> enqueue(MasterClient current, Supplier<CompletionStage<Void>> attempt) {
 		CompletableFuture<Void> begun = new CompletableFuture<>();
 		CompletableFuture<?> ended;
 		synchronized (this) {
-			CompletableFuture<?> connected = first(current);
+			CompletableFuture<?> connected = ensureIdleSubscription(current);
 			CompletableFuture<?> earlier = (this.attempts.size() < MAX_CONCURRENT_ATTEMPTS) ? Futures.done()
 					: this.attempts.remove().exceptionally((failure) -> null);
 			ended = CompletableFuture.allOf(begun, connected, earlier).thenCompose((ready) -> attempt.get());
@@ -223,7 +225,7 @@ final class Subscriptions {
 	/**
 	 * The subscription to one channel.
 	 */
-	private final class Subscription extends BaseStatusListener implements Timer.Cancellable {
+	private final class Subscription implements Timer.Cancellable {
 
 		private final String channel;
 
@@ -236,10 +238,8 @@ final class Subscriptions {
 		 */
 		private @Nullable MasterClient client;
 
-		/**
-		 * Ends the subscription, or {@code null} unless it is active. Guarded by this.
-		 */
-		private @Nullable Runnable end;
+		/** Those of that attempt, once it has succeeded. Guarded by this. */
+		private @Nullable TopicListeners active;
 
 		// guarded by this
 		private boolean cancelled;
@@ -262,7 +262,7 @@ final class Subscriptions {
 					return;
 				}
 				this.client = current;
-				this.end = null;
+				this.active = null;
 			}
 			Futures.done()
 				.thenCompose((begun) -> enqueue(current, () -> isCancelled() ? Futures.done() : attempt(current)))
@@ -277,34 +277,23 @@ final class Subscriptions {
 			return this.cancelled;
 		}
 
-		private CompletionStage<?> attempt(MasterClient current) {
-			RTopic topic = current.topic(this.channel);
-			return topic.addListenerAsync(String.class, (name, message) -> this.messages.accept(message))
-				.thenCompose((listener) -> topic.addListenerAsync(this).whenComplete((statusListener, failure) -> {
-					if (failure != null) {
-						topic.removeListenerAsync(listener);
-					}
-					else if (activate(current, () -> topic.removeListenerAsync(listener, statusListener))) {
-						onSubscribe(this.channel);
-					}
-					else {
-						topic.removeListenerAsync(listener, statusListener);
-					}
-				}));
+		private CompletionStage<Void> attempt(MasterClient current) {
+			TopicListeners listeners = new TopicListeners(current.topic(this.channel), this.messages,
+					() -> awaitRestore(this), this::confirmed);
+			return listeners.add().whenComplete((added, failure) -> {
+				if (failure == null && activate(current, listeners)) {
+					confirmed();
+				}
+				else {
+					listeners.remove();
+				}
+			});
 		}
 
-		// Redisson calls this, too, when it has subscribed again after a reconnect
-		@Override
-		public void onSubscribe(String name) {
+		private void confirmed() {
 			stopAwaiting(this);
 			succeeded();
 			this.subscribed.run();
-		}
-
-		// Redisson unsubscribes before it moves a subscription to another server
-		@Override
-		public void onUnsubscribe(String name) {
-			awaitRestore(this);
 		}
 
 		/**
@@ -312,25 +301,25 @@ final class Subscriptions {
 		 * scheduled.
 		 */
 		void restart() {
-			Runnable unsubscribe;
+			TopicListeners listeners;
 			synchronized (this) {
-				unsubscribe = this.end;
-				if (unsubscribe == null) {
+				listeners = this.active;
+				if (listeners == null) {
 					return;
 				}
-				this.end = null;
+				this.active = null;
 				this.client = null;
 			}
-			unsubscribe.run();
+			listeners.remove();
 			begin();
 		}
 
-		private synchronized boolean activate(MasterClient current, Runnable unsubscribe) {
-			boolean active = (!this.cancelled && this.client == current);
-			if (active) {
-				this.end = unsubscribe;
+		private synchronized boolean activate(MasterClient current, TopicListeners listeners) {
+			boolean wanted = (!this.cancelled && this.client == current);
+			if (wanted) {
+				this.active = listeners;
 			}
-			return active;
+			return wanted;
 		}
 
 		private void retry(MasterClient failed) {
@@ -345,15 +334,15 @@ final class Subscriptions {
 
 		@Override
 		public void cancel() {
-			Runnable unsubscribe;
+			TopicListeners listeners;
 			synchronized (this) {
 				this.cancelled = true;
-				unsubscribe = this.end;
-				this.end = null;
+				listeners = this.active;
+				this.active = null;
 			}
 			Subscriptions.this.subscriptions.remove(this);
-			if (unsubscribe != null) {
-				unsubscribe.run();
+			if (listeners != null) {
+				listeners.remove();
 			}
 		}
 

@@ -19,11 +19,11 @@ package io.github.redlock.autoconfigure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 
 import io.github.redlock.Lease;
 import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.RedLockClient;
+import io.github.redlock.quorum.time.Timer;
 import io.github.redlock.redisson.MasterAddress;
 import io.github.redlock.redisson.MasterCredentials;
 import io.github.redlock.redisson.RedissonMasters;
@@ -165,23 +165,56 @@ class ClusterTests {
 		next.close();
 	}
 
-	// without a client, whose requests would notice the move before Redisson does
 	@Test
 	@Tag("long")
 	void keepsAllSubscriptionsIfRedissonNoticesThatTheSlotHasMoved() {
+		try (RedissonMasters masters = connectWithoutPolling()) {
+			masters.nodes().get(0).subscribeToReleases(List.of("a", "b", "c", "d", "e"), () -> {
+			});
+			awaitSubscribedKeys(5);
+			cluster.moveSlot();
+			awaitSubscribedKeys(5);
+		}
+	}
+
+	@Test
+	@Tag("long")
+	void subscriptionThatIsCancelledDuringAFailoverDoesNotReturn() {
+		try (RedissonMasters masters = connectWithoutPolling()) {
+			Timer.Cancellable subscription = masters.nodes().get(0).subscribeToReleases(List.of("a"), () -> {
+			});
+			awaitSubscribedKeys(1);
+			String replication = MasterProbe.of(cluster.owner()).command("INFO", "replication");
+			MasterProbe replica = MasterProbe
+				.at(Integer.parseInt(replication.replaceAll("(?s).*slave0:[^,]*,port=(\\d+).*", "$1")));
+			replica.command("ACL", "SETUSER", "default", "-subscribe");
+			long rejected = replica.rejectedCalls("subscribe");
+			replica.command("CLUSTER", "FAILOVER");
+			await().atMost(LONG).until(() -> replica.rejectedCalls("subscribe") > rejected);
+			subscription.cancel();
+			long accepted = replica.calls("subscribe");
+			replica.command("ACL", "SETUSER", "default", "+subscribe");
+			// Redisson restores it and the idle one
+			await().atMost(LONG).until(() -> replica.calls("subscribe") >= accepted + 2);
+			awaitSubscribedKeys(0);
+			cluster.awaitReplicas();
+		}
+	}
+
+	// the polls of a client would notice changes of the cluster before Redisson does
+	private static RedissonMasters connectWithoutPolling() {
 		MasterAddress address = new MasterAddress("cluster", List.of("redis://" + cluster.endpoint()), Topology.CLUSTER,
 				null, () -> new MasterCredentials(null, null), 0, null);
 		Duration second = Duration.ofSeconds(1);
-		try (RedissonMasters masters = new RedissonMasters(List.of(address),
-				new RedissonSettings("lock:", second, LONG, QUARANTINE, second, false, "test"))) {
-			List<String> keys = List.of("a", "b", "c", "d", "e");
-			masters.nodes().get(0).subscribeToReleases(keys, () -> {
-			});
-			Callable<Long> subscribed = () -> MasterProbe.of(cluster.owner()).channels("redisson_lock__channel:*");
-			await().atMost(LONG).until(subscribed, (channels) -> channels == keys.size());
-			cluster.moveSlot();
-			await().atMost(LONG).until(subscribed, (channels) -> channels == keys.size());
-		}
+		return new RedissonMasters(List.of(address),
+				new RedissonSettings("lock:", second, LONG, QUARANTINE, second, false, "test"));
+	}
+
+	private static void awaitSubscribedKeys(long expected) {
+		await().atMost(LONG)
+			.ignoreExceptions()
+			.untilAsserted(() -> assertThat(MasterProbe.of(cluster.owner()).channels("redisson_lock__channel:*"))
+				.isEqualTo(expected));
 	}
 
 	@Test
