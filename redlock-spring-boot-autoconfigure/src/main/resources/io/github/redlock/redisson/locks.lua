@@ -328,7 +328,7 @@ local function occupancy(time)
       end
       queues().leave(lock, head)
       head = call('zrange', queue, '0', '0')[1]
-      -- others may have crashed with it; a distant one that has not returns with its ticket
+      -- Others may have crashed with it. A distant process may miss this shorter reservation, but keeps its ticket.
       limit = math.ceil(math.min(length, full_reservation(reserved_for)) / 2)
     end
     if head == process then
