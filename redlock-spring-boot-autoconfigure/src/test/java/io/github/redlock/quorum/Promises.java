@@ -61,6 +61,8 @@ final class Promises {
 
 	private final Setting setting;
 
+	private final boolean degraded;
+
 	private final Habits habits;
 
 	private final SimulatedWorld world;
@@ -116,12 +118,14 @@ final class Promises {
 	/**
 	 * Start checking.
 	 * @param setting the setting
+	 * @param degraded whether a minority fails although the setting has no faults
 	 * @param habits the workload
 	 * @param world the true time
 	 * @param masters all masters, some of which may be added later
 	 */
-	Promises(Setting setting, Habits habits, SimulatedWorld world, List<SimulatedMaster> masters) {
+	Promises(Setting setting, boolean degraded, Habits habits, SimulatedWorld world, List<SimulatedMaster> masters) {
 		this.setting = setting;
+		this.degraded = degraded;
 		this.habits = habits;
 		this.world = world;
 		this.masters = masters;
@@ -415,7 +419,7 @@ final class Promises {
 		require(nanos <= waitFor.toNanos() + LONGEST_OVERTIME,
 				"waited for " + nanos / MILLIS + " ms, not " + waitFor.toMillis() + " (L3)");
 		// beside a failed master, a false alarm can cost the quorum
-		require(this.setting != Setting.MIXED || this.falseAlarm || waitFor.isZero()
+		require(this.setting != Setting.MIXED || (this.degraded && this.falseAlarm) || waitFor.isZero()
 				|| nanos < waitFor.toNanos() / 10 * 9, "a caller starved for " + nanos / MILLIS + " ms (L4)");
 	}
 

@@ -79,7 +79,7 @@ final class Simulation {
 		this.setting = setting;
 		boolean fastClock = (setting == Setting.FAST_MASTERS);
 		this.habits = new Habits(setting, this.world, seed);
-		this.promises = new Promises(setting, this.habits, this.world, this.masters);
+		this.promises = new Promises(setting, this.degraded, this.habits, this.world, this.masters);
 		int size = this.world.chance(0.8) ? 3 : 5;
 		int others = (setting == Setting.TWO_LISTS) ? 1 : 0;
 		for (int i = 0; i < size + others; i++) {

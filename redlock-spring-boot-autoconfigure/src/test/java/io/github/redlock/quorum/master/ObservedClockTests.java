@@ -22,7 +22,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.within;
 
 /**
  * Tests for {@link ObservedClock}.
@@ -129,7 +128,8 @@ class ObservedClockTests {
 	void returnsTheTimeOfAMasterThatHasRecentlyReplied() {
 		assertThat(this.clock.at(0)).isNull();
 		reply(0, 2, 1);
-		assertThat(this.clock.at(TimeUnit.SECONDS.toNanos(1))).isCloseTo(EPOCH + 1_000_000, within(20L));
+		// less half of the possible drift during the round trip
+		assertThat(this.clock.at(TimeUnit.SECONDS.toNanos(1))).isEqualTo(EPOCH + 1_000_000 - 10);
 		assertThat(this.clock.at(TimeUnit.SECONDS.toNanos(61))).isNull();
 	}
 
