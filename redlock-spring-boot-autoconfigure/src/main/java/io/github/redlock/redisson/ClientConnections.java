@@ -18,7 +18,6 @@ package io.github.redlock.redisson;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufAllocator;
@@ -46,9 +45,6 @@ final class ClientConnections implements NettyHook {
 
 	private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
 
-	private volatile Consumer<Channel> closeAction = (connection) -> {
-	};
-
 	private volatile boolean closed;
 
 	/**
@@ -75,21 +71,10 @@ final class ClientConnections implements NettyHook {
 		this.next.afterChannelInitialization(channel);
 		ConnectionWatch.start(channel, this.settings.connectTimeout().dividedBy(2));
 		this.connections.add(channel);
-		channel.closeFuture().addListener((done) -> {
-			this.connections.remove(channel);
-			this.closeAction.accept(channel);
-		});
+		channel.closeFuture().addListener((done) -> this.connections.remove(channel));
 		if (this.closed) {
 			channel.close();
 		}
-	}
-
-	/**
-	 * Set the action for each connection that is closed by anyone.
-	 * @param action the action, which must not block
-	 */
-	void onClosed(Consumer<Channel> action) {
-		this.closeAction = action;
 	}
 
 	/**

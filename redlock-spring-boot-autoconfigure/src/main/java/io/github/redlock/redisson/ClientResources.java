@@ -148,6 +148,15 @@ final class ClientResources {
 		execute(this.connector, task);
 	}
 
+	/**
+	 * Run a task on the thread of the connections. Has no effect once the resources are
+	 * closed.
+	 * @param task the task, which must not block
+	 */
+	void runOnIoThread(Runnable task) {
+		execute(this.eventLoops.next(), task);
+	}
+
 	CallbackPool callbacks() {
 		return this.callbacks;
 	}

@@ -31,7 +31,7 @@ record LockKeys(String prefix, String tag) {
 	static final String HASH_TAG = "{redlock}:";
 
 	/** Needs the same permission as the channel of a process, but notifies nobody. */
-	static final String IDLE_CHANNEL = processChannel("none");
+	static final String REHEARSAL_CHANNEL = processChannel("none");
 
 	/** The prefix of the channels on which Redisson's own locks publish a release. */
 	private static final String CHANNEL_PREFIX = "redisson_lock__channel:";
@@ -57,7 +57,7 @@ record LockKeys(String prefix, String tag) {
 	/**
 	 * Return the channel on which a process is notified that locks are free.
 	 * @param process the process
-	 * @return the channel, the same for all locks, and on their shard of a cluster
+	 * @return the channel, the same for all locks
 	 */
 	static String processChannel(String process) {
 		return HASH_TAG + "process:" + process;

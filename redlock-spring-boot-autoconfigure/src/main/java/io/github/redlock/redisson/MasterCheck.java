@@ -139,7 +139,7 @@ final class MasterCheck {
 		try {
 			List<byte[]> reply = LockScript.IDENTITY
 				.<List<byte[]>>evaluate(sender, keys.membership(),
-						List.of(keys.channel(RedissonLockNode.REHEARSAL), LockKeys.IDLE_CHANNEL))
+						List.of(keys.channel(RedissonLockNode.REHEARSAL), LockKeys.REHEARSAL_CHANNEL))
 				.toCompletableFuture()
 				.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
 			return reply.stream().map((bytes) -> new String(bytes, StandardCharsets.UTF_8)).toList();

@@ -18,20 +18,17 @@ package io.github.redlock.redisson;
 
 import java.lang.reflect.Field;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelPipeline;
 import io.netty.util.HashedWheelTimer;
-import org.redisson.RedissonTopic;
-import org.redisson.api.RTopic;
+import org.redisson.client.RedisClient;
 import org.redisson.client.RedisConnection;
 import org.redisson.client.RedisConnectionException;
 import org.redisson.client.RedisPubSubConnection;
@@ -39,6 +36,7 @@ import org.redisson.client.WriteRedisConnectionException;
 import org.redisson.client.codec.ByteArrayCodec;
 import org.redisson.client.codec.StringCodec;
 import org.redisson.client.handler.CommandDecoder;
+import org.redisson.client.handler.CommandPubSubDecoder;
 import org.redisson.client.handler.ErrorsLoggingHandler;
 import org.redisson.client.protocol.CommandData;
 import org.redisson.client.protocol.RedisCommand;
@@ -57,7 +55,7 @@ import org.springframework.util.ReflectionUtils;
  * connection, which costs more than everything else.
  * <p>
  * The only class that uses internals of Redisson: if a new release changes them, the
- * changes belong here. Others only name commands, with the types of its low-level client.
+ * changes belong here. Others only use its low-level client.
  */
 final class MasterClient implements LockScript.Sender {
 
@@ -148,9 +146,9 @@ final class MasterClient implements LockScript.Sender {
 	}
 
 	/**
-	 * Return whether both use the same Redisson client, which keeps its subscriptions.
+	 * Return whether both use the same Redisson client.
 	 */
-	boolean sharesSubscriptions(MasterClient other) {
+	boolean sharesClient(MasterClient other) {
 		return this.executor == other.executor;
 	}
 
@@ -175,8 +173,11 @@ final class MasterClient implements LockScript.Sender {
 		return this.channel.eventLoop();
 	}
 
-	RTopic topic(String name) {
-		return new RedissonTopic(StringCodec.INSTANCE, this.executor, name);
+	/**
+	 * Return the server that receives the commands, to open another connection to it.
+	 */
+	RedisClient server() {
+		return RedisConnection.getFrom(this.channel).getRedisClient();
 	}
 
 	/**
@@ -186,20 +187,6 @@ final class MasterClient implements LockScript.Sender {
 	 */
 	void onDisconnected(Runnable action) {
 		this.channel.closeFuture().addListener((closed) -> action.run());
-	}
-
-	/**
-	 * Set the action for when a connection for subscriptions is closed. Redisson tries to
-	 * restore it, but does not report whether that fails.
-	 * @param action receives the names of its channels, and must not block
-	 */
-	void onSubscriptionsLost(Consumer<Set<String>> action) {
-		this.connections.onClosed((closed) -> {
-			if (RedisConnection.<RedisConnection>getFrom(closed) instanceof RedisPubSubConnection subscriber) {
-				action.accept(
-						subscriber.getChannels().keySet().stream().map(Object::toString).collect(Collectors.toSet()));
-			}
-		});
 	}
 
 	void disconnect() {
@@ -228,6 +215,24 @@ final class MasterClient implements LockScript.Sender {
 	static void checkReplies(Channel connection, ChannelHandler handler) {
 		ChannelPipeline pipeline = connection.pipeline();
 		pipeline.addBefore(pipeline.context(CommandDecoder.class).name(), null, handler);
+	}
+
+	/**
+	 * Set the action for error replies to subscriptions. Redisson would only report those
+	 * whose text names the command, and log the others.
+	 * @param connection a connection without subscriptions
+	 * @param action receives the text of the error, and must not block
+	 */
+	static void onErrorReply(RedisPubSubConnection connection, Consumer<String> action) {
+		CommandPubSubDecoder decoder = new CommandPubSubDecoder(connection.getRedisClient().getConfig()) {
+
+			@Override
+			protected void onError(Channel channel, String error) {
+				action.accept(error);
+			}
+
+		};
+		connection.getChannel().pipeline().replace(CommandPubSubDecoder.class, null, decoder);
 	}
 
 	/**

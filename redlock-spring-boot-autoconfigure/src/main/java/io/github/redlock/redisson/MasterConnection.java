@@ -26,7 +26,6 @@ import java.util.function.Function;
 
 import io.github.redlock.quorum.master.ErrorReplyException;
 import io.github.redlock.quorum.time.Futures;
-import io.github.redlock.quorum.time.Timer;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
@@ -245,11 +244,18 @@ final class MasterConnection {
 		this.connectedAction = action;
 	}
 
-	Timer.Cancellable schedule(Runnable task, Duration delay) {
-		return this.resources.schedule(task, delay);
+	/**
+	 * Run a task on the thread of the connections, unless that has ended.
+	 */
+	void execute(Runnable task) {
+		this.resources.runOnIoThread(task);
 	}
 
-	void scheduleBlocking(Runnable task, Duration delay) {
+	void schedule(Runnable task, Duration delay) {
+		this.resources.schedule(task, delay);
+	}
+
+	private void scheduleBlocking(Runnable task, Duration delay) {
 		this.resources.schedule(() -> runBlocking(task), delay);
 	}
 
@@ -370,7 +376,7 @@ final class MasterConnection {
 					: List.of();
 			this.waiting = null;
 			this.client = connected;
-			if (this.former != null && connected.sharesSubscriptions(this.former)) {
+			if (this.former != null && connected.sharesClient(this.former)) {
 				this.former = null;
 			}
 			this.outage = new RedisConnectionException(MasterClient.LOST);

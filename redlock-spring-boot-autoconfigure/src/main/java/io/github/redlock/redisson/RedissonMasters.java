@@ -170,7 +170,7 @@ public final class RedissonMasters implements Masters {
 		cluster.setScanInterval((int) CLUSTER_SCAN_INTERVAL.toMillis());
 		// only one shard stores locks
 		cluster.setCheckSlotsCoverage(false);
-		// releases are published to the whole cluster
+		// otherwise, Redisson would ask the cluster whether it supports them
 		cluster.setShardedSubscriptionMode(ShardedSubscriptionMode.OFF);
 		return primaryOnly(cluster);
 	}
@@ -184,7 +184,6 @@ public final class RedissonMasters implements Masters {
 		server.setDatabase(address.database());
 		server.setConnectionPoolSize(1);
 		server.setConnectionMinimumIdleSize(1);
-		server.setSubscriptionConnectionPoolSize(1);
 		server.setSubscriptionConnectionMinimumIdleSize(0);
 		return server;
 	}
@@ -222,16 +221,12 @@ public final class RedissonMasters implements Masters {
 		servers.setSubscriptionMode(SubscriptionMode.MASTER);
 		servers.setMasterConnectionPoolSize(1);
 		servers.setMasterConnectionMinimumIdleSize(1);
-		// after a failover, the two usual subscriptions each request a connection at once
-		servers.setSubscriptionConnectionPoolSize(2);
 		servers.setSubscriptionConnectionMinimumIdleSize(0);
 		return servers;
 	}
 
 	private static void configure(BaseConfig<?> server, RedissonSettings settings) {
 		server.setClientName("redlock");
-		server.setSubscriptionsPerConnection(Integer.MAX_VALUE);
-		server.setSubscriptionTimeout((int) settings.connectTimeout().toMillis());
 		server.setConnectTimeout((int) settings.connectTimeout().toMillis());
 		server.setTimeout((int) settings.connectTimeout().toMillis());
 		server.setRetryAttempts(0);

@@ -16,8 +16,7 @@
 --   redlock:blank               a run without data, and when that was first noticed; admit.lua and quarantine.lua decide about it
 -- Points in time are those of this master's clock, in us. Each attempt to acquire a lock has a new owner, which begins with the name of its
 -- process: 8 random hexadecimal digits, and 4 for the ms that it needs to claim a free lock. Processes choose their tickets: larger than all
--- that they know of. Each one subscribes to the channel '{redlock}:process:' with its name. In a cluster, that hash tag keeps the
--- subscription on the shard of the locks.
+-- that they know of. Each one subscribes to the channel '{redlock}:process:' with its name.
 --
 -- KEYS: the n locks of each operation, then member and replication if any operation depends on whether this master votes.
 -- ARGV[1]: eight words for each operation, each terminated by a zero byte: its name, n, the owner, and five arguments, of which unused

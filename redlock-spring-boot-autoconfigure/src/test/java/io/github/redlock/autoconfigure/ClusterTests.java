@@ -19,10 +19,13 @@ package io.github.redlock.autoconfigure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.github.redlock.Lease;
 import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.RedLockClient;
+import io.github.redlock.quorum.master.LockNode;
+import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.time.Timer;
 import io.github.redlock.redisson.MasterAddress;
 import io.github.redlock.redisson.MasterCredentials;
@@ -167,12 +170,22 @@ class ClusterTests {
 
 	@Test
 	@Tag("long")
-	void keepsAllSubscriptionsIfRedissonNoticesThatTheSlotHasMoved() {
+	void subscriptionsReceiveReleasesOfTheNewShardAndFollowTheCommandsThere() {
 		try (RedissonMasters masters = connectWithoutPolling()) {
-			masters.nodes().get(0).subscribeToReleases(List.of("a", "b", "c", "d", "e"), () -> {
-			});
-			awaitSubscribedKeys(5);
+			LockNode master = masters.nodes().get(0);
+			AtomicInteger notifications = new AtomicInteger();
+			master.subscribeToReleases(List.of("a", "b", "c", "d", "e"), notifications::incrementAndGet);
+			await().atMost(LONG).until(() -> notifications.get() == 1);
+			MasterProbe former = MasterProbe.of(cluster.owner());
 			cluster.moveSlot();
+			await().atMost(LONG).until(() -> {
+				MasterProbe.of(cluster.owner()).command("PUBLISH", "redisson_lock__channel:lock:{redlock}:a", "0");
+				return notifications.get() > 1;
+			});
+			await().atMost(LONG).until(() -> {
+				master.release(new LockRequest(List.of("a"), "owner", LONG, 0, 1), 0, false);
+				return former.channels("redisson_lock__channel:*") == 0;
+			});
 			awaitSubscribedKeys(5);
 		}
 	}
@@ -192,11 +205,11 @@ class ClusterTests {
 			replica.command("CLUSTER", "FAILOVER");
 			await().atMost(LONG).until(() -> replica.rejectedCalls("subscribe") > rejected);
 			subscription.cancel();
-			long accepted = replica.calls("subscribe");
+			masters.nodes().get(0).subscribeToReleases(List.of("b", "c"), () -> {
+			});
 			replica.command("ACL", "SETUSER", "default", "+subscribe");
-			// Redisson restores it and the idle one
-			await().atMost(LONG).until(() -> replica.calls("subscribe") >= accepted + 2);
-			awaitSubscribedKeys(0);
+			awaitSubscribedKeys(2);
+			assertThat(replica.channels("redisson_lock__channel:*:a")).isZero();
 			cluster.awaitReplicas();
 		}
 	}

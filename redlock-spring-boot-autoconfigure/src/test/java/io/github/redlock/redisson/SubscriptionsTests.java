@@ -17,20 +17,27 @@
 package io.github.redlock.redisson;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import java.util.random.RandomGenerator;
 
 import io.github.redlock.autoconfigure.MasterProbe;
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.OutageLogger;
 import io.github.redlock.quorum.time.Timer;
 import io.github.redlock.test.RedisMasters;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -38,7 +45,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests for {@link Subscriptions} whose connection is lost.
+ * Tests for {@link Subscriptions} and their {@link Subscriber}.
  */
 class SubscriptionsTests {
 
@@ -57,8 +64,20 @@ class SubscriptionsTests {
 
 	private final AtomicInteger confirmations = new AtomicInteger();
 
+	private final Queue<LogRecord> logged = new ConcurrentLinkedQueue<>();
+
+	private final Logger logger = Logger.getLogger(OutageLogger.class.getName());
+
+	@BeforeEach
+	void recordLog() {
+		this.logger.setLevel(Level.FINE);
+		this.logger.setFilter((record) -> record.getMessage().contains(this.redis.nodes()) && this.logged.add(record));
+	}
+
 	@AfterEach
 	void close() {
+		this.logger.setLevel(null);
+		this.logger.setFilter(null);
 		this.masters.close();
 		this.redis.close();
 	}
@@ -70,40 +89,116 @@ class SubscriptionsTests {
 		await().until(() -> this.confirmations.get() > 0);
 		loseConnectionUntilRestored();
 		subscription.cancel();
-		await().until(() -> this.probe.channels("redisson_lock__channel:*") == 0);
+		await().until(() -> subscribedKeys() == 0);
+	}
+
+	@Test
+	void channelStaysSubscribedUntilItsLastSubscriptionIsCancelled() {
+		Runnable count = this.confirmations::incrementAndGet;
+		Timer.Cancellable first = this.master.subscribeToReleases(List.of("key"), count);
+		await().until(() -> this.confirmations.get() == 1);
+		Timer.Cancellable second = this.master.subscribeToReleases(List.of("key"), count);
+		await().until(() -> this.confirmations.get() == 2);
+		first.cancel();
+		first.cancel();
+		awaitEarlierChanges();
+		assertThat(publishRelease("key")).isEqualTo(":1");
+		await().until(() -> this.confirmations.get() == 3);
+		second.cancel();
+		await().until(() -> subscribedKeys() == 0);
+	}
+
+	@Test
+	void thousandsOfChangesAmidMessagesAndLostConnectionsLeaveExactlyTheWantedChannels() {
+		this.master.subscribeToReleases(List.of("noisy"), this.confirmations::incrementAndGet);
+		RandomGenerator random = new SplittableRandom(1);
+		Map<String, Timer.Cancellable> wanted = new HashMap<>();
+		for (int change = 1; change <= 20_000; change++) {
+			wanted.compute("key" + random.nextInt(2000), this::toggle);
+			if (change % 20 == 0) {
+				publishRelease("noisy");
+			}
+			if (change % 3000 == 0) {
+				await().until(() -> !this.probe.command("CLIENT", "KILL", "TYPE", "pubsub").equals(":0"));
+			}
+		}
+		await().until(() -> subscribedKeys() == wanted.size() + 1);
+		awaitEarlierChanges();
+		assertThat(subscribedKeys()).isEqualTo(wanted.size() + 1);
+		assertThat(wanted.keySet()).allMatch((key) -> publishRelease(key).equals(":1"));
+		assertThat(this.probe.command("CLIENT", "LIST", "TYPE", "pubsub")).containsOnlyOnce("name=redlock");
+	}
+
+	private Timer.@Nullable Cancellable toggle(String key, Timer.@Nullable Cancellable subscription) {
+		if (subscription == null) {
+			return this.master.subscribeToReleases(List.of(key), () -> {
+			});
+		}
+		subscription.cancel();
+		return null;
+	}
+
+	@Test
+	void deniedChannelIsReportedWithTheErrorOfTheServerAndDoesNotAffectOthers() {
+		this.probe.command("ACL", "SETUSER", "default", "resetchannels", "&*allowed*");
+		this.master.subscribeToReleases(List.of("denied"), this.confirmations::incrementAndGet);
+		this.master.subscribeToReleases(List.of("allowed"), this.confirmations::incrementAndGet);
+		await().until(() -> this.logged.size() >= 2);
+		assertThat(this.confirmations).hasValue(1);
+		assertThat(this.logged).allMatch((each) -> each.getMessage().contains("(NOPERM "));
+		this.probe.command("ACL", "SETUSER", "default", "allchannels");
+		await().until(() -> this.confirmations.get() == 2);
+	}
+
+	@Test
+	void cancelledChannelIsRemovedEvenIfTheServerRejectsThat() {
+		this.master.subscribeToReleases(List.of("kept"), this.confirmations::incrementAndGet);
+		Timer.Cancellable cancelled = this.master.subscribeToReleases(List.of("cancelled"),
+				this.confirmations::incrementAndGet);
+		await().until(() -> this.confirmations.get() == 2);
+		this.probe.command("ACL", "SETUSER", "default", "-unsubscribe");
+		cancelled.cancel();
+		await().until(() -> this.confirmations.get() == 3 && subscribedKeys() == 1);
+		assertThat(publishRelease("kept")).isEqualTo(":1");
 	}
 
 	@Test
 	@Tag("long")
 	void rejectedSubscriptionIsRepeatedWithOneWarningForEachOutage() {
-		Queue<LogRecord> logged = new ConcurrentLinkedQueue<>();
-		Logger logger = Logger.getLogger(OutageLogger.class.getName());
-		logger.setLevel(Level.FINE);
-		logger.setFilter((record) -> record.getMessage().contains(this.redis.nodes()) && logged.add(record));
-		try {
-			this.master.subscribeToReleases(List.of("key"), this.confirmations::incrementAndGet);
-			await().until(() -> this.confirmations.get() > 0);
-			loseConnectionUntilRestored();
-			await().during(CONNECT_TIMEOUT.plusSeconds(1)).until(logged::isEmpty);
-			for (int outage = 0; outage < 2; outage++) {
-				logged.clear();
-				this.probe.command("ACL", "SETUSER", "default", "-subscribe");
-				this.probe.command("CLIENT", "KILL", "TYPE", "pubsub");
-				await().until(() -> !logged.isEmpty());
-				this.probe.command("ACL", "SETUSER", "default", "+subscribe");
-				await().atMost(Duration.ofSeconds(30))
-					.until(() -> logged.stream()
-						.anyMatch((each) -> each.getMessage().contains(" of free locks again")));
-				assertThat(logged).extracting(LogRecord::getLevel)
-					.startsWith(Level.WARNING)
-					.containsOnlyOnce(Level.WARNING);
-				assertThat(this.probe.channels("redisson_lock__channel:*")).isOne();
-			}
+		this.master.subscribeToReleases(List.of("key"), this.confirmations::incrementAndGet);
+		await().until(() -> this.confirmations.get() > 0);
+		loseConnectionUntilRestored();
+		await().during(CONNECT_TIMEOUT.plusSeconds(1)).until(this.logged::isEmpty);
+		for (int outage = 0; outage < 2; outage++) {
+			this.logged.clear();
+			this.probe.command("ACL", "SETUSER", "default", "-subscribe");
+			this.probe.command("CLIENT", "KILL", "TYPE", "pubsub");
+			await().until(() -> !this.logged.isEmpty());
+			this.probe.command("ACL", "SETUSER", "default", "+subscribe");
+			await().atMost(Duration.ofSeconds(30))
+				.until(() -> this.logged.stream()
+					.anyMatch((each) -> each.getMessage().contains(" of free locks again")));
+			assertThat(this.logged).extracting(LogRecord::getLevel)
+				.startsWith(Level.WARNING)
+				.containsOnlyOnce(Level.WARNING);
+			assertThat(subscribedKeys()).isOne();
 		}
-		finally {
-			logger.setLevel(null);
-			logger.setFilter(null);
-		}
+	}
+
+	// changes are sent in their order
+	private void awaitEarlierChanges() {
+		CompletableFuture<Void> subscribed = new CompletableFuture<>();
+		this.master.subscribe("last", () -> subscribed.complete(null), (key, ahead) -> {
+		});
+		await().until(subscribed::isDone);
+	}
+
+	private String publishRelease(String key) {
+		return this.probe.command("PUBLISH", "redisson_lock__channel:{lock:" + key + "}", "0");
+	}
+
+	private long subscribedKeys() {
+		return this.probe.channels("redisson_lock__channel:*");
 	}
 
 	private void loseConnectionUntilRestored() {
