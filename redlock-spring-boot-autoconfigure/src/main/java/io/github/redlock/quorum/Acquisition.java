@@ -233,7 +233,7 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	private void roundDecided(Round decided, Verdict verdict) {
-		this.context.tickets().observe(decided.replies().max((reply) -> reply.queue().lastTicket()));
+		this.context.tickets().observe(decided.replies().lastTicket());
 		if (this.doneWaiting) {
 			return;
 		}

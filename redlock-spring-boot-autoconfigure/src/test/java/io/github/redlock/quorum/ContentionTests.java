@@ -172,6 +172,26 @@ class ContentionTests {
 			.withCauseInstanceOf(LockBusyException.class);
 	}
 
+	// a longer hold lets the request expire, a shorter one withdraws it
+	@ParameterizedTest
+	@ValueSource(ints = { 0, 700 })
+	void winnerLeavesTheQueueOfASlowMasterThatHasNotReceivedItsLastRequest(int holdMillis) {
+		this.world.addFastMasters();
+		CompletableFuture<Lease> holder = this.world.process().acquireAsync(List.of("a"), PATIENT);
+		QuorumLocks process = laterProcess();
+		CompletableFuture<Lease> winner = process.acquireAsync(List.of("a"), PATIENT);
+		this.world.run(Duration.ofMillis(100));
+		this.world.slowDownMaster(Duration.ofMillis(1));
+		IntStream.range(0, 2000).forEach((other) -> process.acquireAsync(List.of("other" + other), PATIENT));
+		holder.join().closeAsync();
+		this.world.run(Duration.ofMillis(1 + holdMillis));
+		assertThat(this.world.waiting("a")).hasSize(1);
+		winner.getNow(null).closeAsync();
+		this.world.slowDownMaster(Duration.ZERO);
+		this.world.run(Duration.ofMillis(200));
+		assertThat(this.world.waiting("a")).isEmpty();
+	}
+
 	@Test
 	void crashedProcessNoLongerCountsAsWaiting() {
 		holdA();

@@ -281,6 +281,10 @@ final class PausedWorld implements InvocationHandler, Clocks {
 		return this.table.holder(key);
 	}
 
+	List<String> waiting(String key) {
+		return this.table.waiting(key);
+	}
+
 	/**
 	 * Return how often a lock was requested from the master.
 	 * @return the number of requests, granted or not

@@ -216,6 +216,19 @@ final class Promises {
 	}
 
 	/**
+	 * Require that no process has stayed in a queue, where it would delay the next
+	 * caller. One that pauses or crashes cannot leave.
+	 * @param master a master that has never failed, some time after the last caller
+	 */
+	void requireEmptyQueues(SimulatedMaster master) {
+		Habits.KEYS.stream()
+			.flatMap((key) -> master.waiting(key).stream())
+			.map(this.processes::get)
+			.forEach((client) -> require(client.hasPaused() || !client.isIdle(),
+					"a process without callers has stayed in a queue"));
+	}
+
+	/**
 	 * Require that the processes have excluded a master whose clock jumps with every
 	 * command, and that they do not poll any master incessantly.
 	 * @param master the master, long after the last fault

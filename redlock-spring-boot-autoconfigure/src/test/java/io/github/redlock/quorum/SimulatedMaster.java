@@ -180,6 +180,10 @@ final class SimulatedMaster {
 		return this.table.holder(key);
 	}
 
+	List<String> waiting(String key) {
+		return this.table.waiting(key);
+	}
+
 	/**
 	 * Return whether a lock may remain here until its lease expires.
 	 * @param owner the owner of the lock

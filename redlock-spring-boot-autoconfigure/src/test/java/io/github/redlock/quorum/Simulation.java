@@ -181,6 +181,9 @@ final class Simulation {
 		}
 		this.faults.end();
 		this.world.runUntil(end + BUSY_TIME, this.promises::check);
+		if (!this.setting.hasFaults() && this.setting != Setting.LOADED && !this.degraded) {
+			this.masters.forEach(this.promises::requireEmptyQueues);
+		}
 		if (this.setting == Setting.ERRATIC_CLOCK) {
 			this.masters.forEach((master) -> this.promises.requireWatched(master, this.clients.size()));
 		}

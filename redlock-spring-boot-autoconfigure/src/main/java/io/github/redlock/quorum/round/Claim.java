@@ -119,8 +119,12 @@ final class Claim {
 	 * {@code null} if it was not asked or has not answered
 	 */
 	void release(boolean stayQueued, Consumer<@Nullable Boolean> answer) {
-		if (this.withdrawal != null && this.withdrawal.withdraw() && this.lastRepair == null) {
-			answer.accept(true);
+		boolean withdrawn = this.withdrawal != null && this.withdrawal.withdraw();
+		if ((withdrawn || reply() instanceof NotAsked) && this.lastRepair == null) {
+			if (this.round.wasWonAfterQueueing()) {
+				this.master.leaveQueues(this.round.request());
+			}
+			answer.accept(withdrawn ? Boolean.TRUE : null);
 		}
 		else if (needsRelease(stayQueued)) {
 			// after a repair, a lock does not show which of the requests has arrived
@@ -138,11 +142,9 @@ final class Claim {
 
 	private boolean needsRelease(boolean stayQueued) {
 		AcquireReply reply = reply();
-		if (reply == null || this.lastRepair != null) {
-			return true;
-		}
+		boolean refused = reply != null && reply.isRefusal() && this.lastRepair == null;
 		// no request piles up for a suspended master: the place in its queue expires
-		return reply.isRefusal() ? !stayQueued && !this.master.isSuspended() : !(reply instanceof NotAsked);
+		return !refused || (!stayQueued && !this.master.isSuspended());
 	}
 
 	private void released(@Nullable Boolean held) {

@@ -92,6 +92,13 @@ public final class Replies {
 		return max;
 	}
 
+	/**
+	 * Return the largest ticket in the queues of the masters, or zero if all were empty.
+	 */
+	public long lastTicket() {
+		return max((reply) -> reply.queue().lastTicket());
+	}
+
 	int missing() {
 		return this.replies.length - count((reply) -> true);
 	}

@@ -243,6 +243,14 @@ public final class Round {
 	}
 
 	/**
+	 * Return whether this process may still be in the queue of a master that this round
+	 * has not reached, although it has had its turn.
+	 */
+	boolean wasWonAfterQueueing() {
+		return this.verdict.getNow(null) == Verdict.WON && this.replies.lastTicket() != 0;
+	}
+
+	/**
 	 * Return whether the reason why this round was lost applies to a request for keys.
 	 */
 	public boolean lossAppliesTo(List<String> keys) {
