@@ -27,11 +27,13 @@ import org.jspecify.annotations.Nullable;
  * @param key the key, without the prefix of the property {@code redlock.key-prefix}
  * @param instance the name of the holder's instance, or {@code null} if it is unknown
  * @param since when the lock was acquired, by the clocks of the masters, or {@code null}
- * if another kind of client holds it, such as plain Redisson; threads of one instance may
- * have passed it on since then
+ * if that is unknown, as for plain Redisson; threads of one instance may have passed it
+ * on since then; if masters have lost the lock meanwhile, the time may be too late
  * @param remaining the time until the lock expires unless it is renewed, or {@code null}
  * if it never expires
- * @param token the largest fencing token that was issued for the key
+ * @param token the largest fencing token that the masters have allocated for the key, or
+ * zero if they have none; the holder's own token may be smaller, so never fence with this
+ * one
  * @param waiting the number of instances that wait for the lock
  * @since 0.1.0
  */

@@ -19,6 +19,8 @@ package io.github.redlock.autoconfigure;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,14 +57,25 @@ final class InstanceName {
 		}
 		String application = environment.getProperty("spring.application.name");
 		String process = (local ? "localhost" : host()) + ":" + new ApplicationPid();
-		return KeyRules.printable(StringUtils.hasText(application) ? application + "@" + process : process);
+		return KeyRules.printable(StringUtils.hasText(application)
+				? truncate(KeyRules.printable(application), MAX_BYTES - bytes(process) - 1) + "@" + process : process);
+	}
+
+	// never in the middle of a character
+	private static String truncate(String text, int maxBytes) {
+		CharBuffer characters = CharBuffer.wrap(text);
+		StandardCharsets.UTF_8.newEncoder().encode(characters, ByteBuffer.allocate(Math.max(0, maxBytes)), true);
+		return characters.flip().toString();
+	}
+
+	private static int bytes(String text) {
+		return text.getBytes(StandardCharsets.UTF_8).length;
 	}
 
 	private static String checked(String name) {
 		// masters store a number if there is no name
 		boolean named = !name.isBlank() && !name.chars().allMatch(Character::isDigit);
-		if (!named || name.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES
-				|| !name.equals(KeyRules.printable(name))) {
+		if (!named || bytes(name) > MAX_BYTES || !name.equals(KeyRules.printable(name))) {
 			throw new InvalidRedLockPropertyException("redlock.instance-name", KeyRules.printable(name),
 					"It is empty or a number, has control characters, or is longer than " + MAX_BYTES + " bytes",
 					"Write one such as 'orders@node-7', or remove the property.");

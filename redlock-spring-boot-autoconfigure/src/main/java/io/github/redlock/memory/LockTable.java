@@ -140,6 +140,9 @@ public final class LockTable {
 			return false;
 		}
 		hold(request, Objects.requireNonNull(this.locks.get(request.keys().get(0))).instance);
+		for (String key : request.keys()) {
+			store(List.of(key), token(List.of(key)));
+		}
 		return true;
 	}
 

@@ -175,8 +175,9 @@ public final class QuorumLocks implements AutoCloseable {
 	}
 
 	private static LockHolder describe(String key, Busy holder) {
-		// a token is the time at which the lock was acquired, unless the holder has none
-		Instant since = holder.isForeign() ? null : Instant.EPOCH.plus(holder.token(), ChronoUnit.MICROS);
+		// a token is the time of the acquisition; that of a long hold may have expired
+		boolean dated = !holder.isForeign() && holder.token() != 0;
+		Instant since = dated ? Instant.EPOCH.plus(holder.token(), ChronoUnit.MICROS) : null;
 		return new LockHolder(key, holder.instance(), since, holder.remaining(), holder.token(),
 				holder.queue().others());
 	}

@@ -16,6 +16,8 @@
 
 package io.github.redlock.autoconfigure;
 
+import java.nio.charset.StandardCharsets;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +39,14 @@ class InstanceNameTests {
 	void consistsOfApplicationHostAndProcess() {
 		this.environment.setProperty("spring.application.name", "orders");
 		assertThat(InstanceName.of(null, this.environment, false)).matches("orders@[^@:]+:" + new ApplicationPid());
+	}
+
+	@Test
+	void shortensALongApplicationNameSoThatMastersKeepHostAndProcess() {
+		this.environment.setProperty("spring.application.name", "🔒".repeat(100));
+		String name = InstanceName.of(null, this.environment, false);
+		assertThat(name).matches("(🔒)+@[^@:]+:" + new ApplicationPid());
+		assertThat(name.getBytes(StandardCharsets.UTF_8)).hasSizeBetween(197, 200);
 	}
 
 	@Test

@@ -97,6 +97,17 @@ class LockTableTests {
 	}
 
 	@Test
+	void renewalKeepsTheTokenOfAHeldLock() {
+		LockRequest holder = request("holder--", 0).withLease(Duration.ofHours(20));
+		long token = acquire(holder).token();
+		for (int renewal = 0; renewal < 3; renewal++) {
+			this.micros += TimeUnit.HOURS.toMicros(10);
+			assertThat(this.table.extend(holder)).isTrue();
+		}
+		assertThat(this.table.token(holder.keys())).isPositive().isEqualTo(token);
+	}
+
+	@Test
 	void waiterThatMissesItsTurnLosesItsPlaceUntilItAsksAgain() {
 		LockRequest holder = ask("holder", 1);
 		LockRequest first = ask("first---", 10);

@@ -143,6 +143,15 @@ class BasicsTests extends TwoInstances {
 	}
 
 	@Test
+	void inspectionDoesNotDateALockWhoseTokenHasExpired() {
+		try (Lease lease = this.one.lock(this.key).acquire()) {
+			probes().forEach((master) -> master.command("DEL", "redlock:token:" + stored(this.key)));
+			assertThat(this.other.client().inspect(this.key).orElseThrow().since()).isNull();
+			assertThat(lease.isValid()).isTrue();
+		}
+	}
+
+	@Test
 	void atMostOneOfManySingleAttemptsSucceeds() throws Exception {
 		int contenders = 5;
 		ExecutorService threads = Executors.newFixedThreadPool(contenders);
