@@ -32,6 +32,7 @@ import io.github.redlock.quorum.queue.CallerQueues;
 import io.github.redlock.quorum.queue.Tickets;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Round;
+import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
@@ -60,15 +61,15 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 	}
 
 	/**
-	 * Return what is left of a lease that a caller of this process has on any of the
-	 * keys.
-	 * @return the time, or {@code null} if there is no valid one
+	 * Return for how long a caller of this process holds any of the keys.
+	 * @return the time, or {@code null} if none has a valid lease
 	 */
 	@Nullable Duration remainingOfLeaseOn(List<String> keys) {
 		return firstCallers(keys).map(Acquisition::result)
 			.filter((result) -> result.isDone() && !result.isCompletedExceptionally())
-			.map((result) -> result.join().remaining())
-			.filter((remaining) -> !remaining.isZero())
+			.map(CompletableFuture::join)
+			.filter(HeldLease::isValid)
+			.map((held) -> Durations.max(held.remaining(), held.options().atLeast().minus(held.heldByMonotonicClock())))
 			.findFirst()
 			.orElse(null);
 	}

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.Lease;
 import io.github.redlock.LeaseLostException;
+import io.github.redlock.LockBusyException;
 import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.RedLockListener;
 import org.junit.jupiter.api.Test;
@@ -60,6 +61,15 @@ class AtLeastTests {
 		assertThat(this.world.holder("a")).isNotNull();
 		this.world.run(PausedWorld.LEASE);
 		assertThat(this.world.holder("a")).isNull();
+	}
+
+	@Test
+	void anotherCallerOfTheProcessLearnsTheMinimumTimeIfItExceedsTheLease() {
+		Duration duration = PausedWorld.LEASE.multipliedBy(100);
+		this.client.lock("a").atLeast(duration).acquire();
+		assertThatExceptionOfType(LockBusyException.class)
+			.isThrownBy(() -> this.client.lock("a").waitFor(Duration.ZERO).acquire())
+			.satisfies((busy) -> assertThat(busy.getRemaining()).isEqualTo(duration));
 	}
 
 	@Test
