@@ -110,7 +110,7 @@ class ArchitectureTests {
 	void onlyOneClassUsesRedissonInternals() {
 		ArchRuleDefinition.noClasses()
 			.that()
-			.haveNameNotMatching(ROOT + "\\.redisson\\.MasterClient(\\$.*)?")
+			.doNotHaveFullyQualifiedName(ROOT + ".redisson.MasterClient")
 			.should()
 			.dependOnClassesThat()
 			.resideInAnyPackage("org.redisson.command..", "org.redisson.client.handler..", "org.redisson.liveobject..",

@@ -18,27 +18,28 @@ package io.github.redlock.redisson;
 
 import java.lang.reflect.Field;
 import java.time.Duration;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelPipeline;
 import io.netty.util.HashedWheelTimer;
-import org.redisson.client.RedisClient;
 import org.redisson.client.RedisConnection;
 import org.redisson.client.RedisConnectionException;
-import org.redisson.client.RedisPubSubConnection;
 import org.redisson.client.WriteRedisConnectionException;
 import org.redisson.client.codec.ByteArrayCodec;
 import org.redisson.client.codec.StringCodec;
 import org.redisson.client.handler.CommandDecoder;
-import org.redisson.client.handler.CommandPubSubDecoder;
+import org.redisson.client.handler.CommandsQueue;
 import org.redisson.client.handler.ErrorsLoggingHandler;
 import org.redisson.client.protocol.CommandData;
+import org.redisson.client.protocol.QueueCommandHolder;
 import org.redisson.client.protocol.RedisCommand;
 import org.redisson.client.protocol.RedisCommands;
 import org.redisson.command.CommandAsyncExecutor;
@@ -55,7 +56,7 @@ import org.springframework.util.ReflectionUtils;
  * connection, which costs more than everything else.
  * <p>
  * The only class that uses internals of Redisson: if a new release changes them, the
- * changes belong here. Others only use its low-level client.
+ * changes belong here. Others only name commands, with the types of its low-level client.
  */
 final class MasterClient implements LockScript.Sender {
 
@@ -154,10 +155,18 @@ final class MasterClient implements LockScript.Sender {
 
 	@Override
 	public <R> CompletionStage<R> send(RedisCommand<R> command, Object... parameters) {
-		CompletableFuture<R> reply = new CompletableFuture<>();
 		// otherwise, Redisson may close the connection as idle
 		RedisConnection.getFrom(this.channel).setLastUsageTime(System.nanoTime());
-		this.channel.writeAndFlush(new CommandData<>(reply, ByteArrayCodec.INSTANCE, command, parameters))
+		return send(this.channel, command, parameters);
+	}
+
+	/**
+	 * Send a command on any connection.
+	 * @return the reply, which may never arrive if the connection breaks
+	 */
+	static <R> CompletionStage<R> send(Channel connection, RedisCommand<R> command, Object... parameters) {
+		CompletableFuture<R> reply = new CompletableFuture<>();
+		connection.writeAndFlush(new CommandData<>(reply, ByteArrayCodec.INSTANCE, command, parameters))
 			.addListener((written) -> {
 				if (!written.isSuccess()) {
 					reply.completeExceptionally(new WriteRedisConnectionException(LOST, written.cause()));
@@ -174,10 +183,26 @@ final class MasterClient implements LockScript.Sender {
 	}
 
 	/**
-	 * Return the server that receives the commands, to open another connection to it.
+	 * Open a connection for subscriptions to the server that receives the commands. It is
+	 * closed along with the connection for commands, and Redisson does not restore it.
+	 * @param onMessage receives the channel and the text of each message
+	 * @return a future of the connection, which completes on its thread
 	 */
-	RedisClient server() {
-		return RedisConnection.getFrom(this.channel).getRedisClient();
+	CompletionStage<Channel> connectSubscriber(BiConsumer<String, String> onMessage) {
+		return RedisConnection.getFrom(this.channel).getRedisClient().connectAsync().thenApplyAsync((opened) -> {
+			Channel subscriber = opened.getChannel();
+			ChannelFutureListener closeAlong = (closed) -> subscriber.close();
+			this.channel.closeFuture().addListener(closeAlong);
+			subscriber.closeFuture().addListener((closed) -> {
+				this.channel.closeFuture().removeListener(closeAlong);
+				opened.closeAsync();
+			});
+			Queue<QueueCommandHolder> unanswered = subscriber.attr(CommandsQueue.COMMANDS_QUEUE).get();
+			subscriber.pipeline()
+				.replace(CommandDecoder.class, null, new PubSubDecoder(onMessage,
+						() -> ((CommandData<?, ?>) unanswered.remove().getCommand()).getPromise()));
+			return subscriber;
+		}, sender());
 	}
 
 	/**
@@ -215,24 +240,6 @@ final class MasterClient implements LockScript.Sender {
 	static void checkReplies(Channel connection, ChannelHandler handler) {
 		ChannelPipeline pipeline = connection.pipeline();
 		pipeline.addBefore(pipeline.context(CommandDecoder.class).name(), null, handler);
-	}
-
-	/**
-	 * Set the action for error replies to subscriptions. Redisson would only report those
-	 * whose text names the command, and log the others.
-	 * @param connection a connection without subscriptions
-	 * @param action receives the text of the error, and must not block
-	 */
-	static void onErrorReply(RedisPubSubConnection connection, Consumer<String> action) {
-		CommandPubSubDecoder decoder = new CommandPubSubDecoder(connection.getRedisClient().getConfig()) {
-
-			@Override
-			protected void onError(Channel channel, String error) {
-				action.accept(error);
-			}
-
-		};
-		connection.getChannel().pipeline().replace(CommandPubSubDecoder.class, null, decoder);
 	}
 
 	/**

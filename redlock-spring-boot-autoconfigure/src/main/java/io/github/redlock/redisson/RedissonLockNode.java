@@ -103,7 +103,7 @@ final class RedissonLockNode implements LockNode {
 	RedissonLockNode(MasterConnection connection, RedissonSettings settings) {
 		this.connection = connection;
 		this.keys = LockKeys.of(settings.keyPrefix(), connection.isShard());
-		this.subscriptions = new Subscriptions(connection, settings.connectTimeout());
+		this.subscriptions = new Subscriptions(connection);
 		this.membership = this.keys.membership();
 		this.tokenRetention = LockOperation.millis(settings.tokenRetention());
 		this.quarantine = millis(settings.quarantine());

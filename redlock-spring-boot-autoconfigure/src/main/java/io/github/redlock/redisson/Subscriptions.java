@@ -19,24 +19,27 @@ package io.github.redlock.redisson;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
 import io.github.redlock.quorum.master.OutageLogger;
 import io.github.redlock.quorum.time.Clocks;
+import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Timer;
+import io.netty.channel.Channel;
 import org.jspecify.annotations.Nullable;
+import org.redisson.client.protocol.RedisCommands;
 
 /**
- * The channel subscriptions of one master. They share one {@link Subscriber}, which is
- * connected to the server that receives the commands. If either connection is lost, a new
- * subscriber subscribes to all channels again.
+ * The channel subscriptions of one master. They share one connection to the server that
+ * receives the commands. If it is lost, a new one is opened, and all subscriptions are
+ * sent again. Redisson could restore them, but would not report if that fails.
  * <p>
  * Any thread may subscribe. The state is confined to the thread of the connections.
  */
-final class Subscriptions implements Subscriber.Listener {
+final class Subscriptions {
 
 	private static final Duration RECONNECT_DELAY = Duration.ofMillis(200);
 
@@ -46,18 +49,22 @@ final class Subscriptions implements Subscriber.Listener {
 	/** Long enough not to delay the start of the application. */
 	private static final Duration PRECONNECT_DELAY = Duration.ofSeconds(5);
 
+	private static final String NO_ANSWER = "no answer";
+
 	private final MasterConnection master;
 
-	private final Duration timeout;
-
-	/** The oldest channel first, which is the one of this process. */
-	private final Map<String, List<Subscription>> byChannel = new LinkedHashMap<>();
+	private final Map<String, List<Subscription>> byChannel = new HashMap<>();
 
 	private final OutageLogger outage;
 
-	private @Nullable Subscriber subscriber;
+	/** The connection, while it is open. */
+	private @Nullable Channel connection;
 
-	private boolean retryScheduled;
+	/** Whether an attempt to connect is in progress, or the pause before the next one. */
+	private boolean connecting;
+
+	/** Whether the server has confirmed a subscription on this connection. */
+	private boolean confirmed;
 
 	/** Whether a failure was logged since the last success. */
 	private boolean failing;
@@ -65,14 +72,16 @@ final class Subscriptions implements Subscriber.Listener {
 	/**
 	 * Create the subscriptions of a master that is not connected yet.
 	 * @param master the connection for commands
-	 * @param timeout how long to wait for the confirmation of a subscription
 	 */
-	Subscriptions(MasterConnection master, Duration timeout) {
+	Subscriptions(MasterConnection master) {
 		this.master = master;
-		this.timeout = timeout;
 		this.outage = new OutageLogger(Clocks.system(), Level.DEBUG, "it notifies this instance again",
 				"The Redis master " + master.name() + " notifies this instance of free locks again");
-		master.onConnected(() -> master.execute(this::replaceSubscriber));
+		master.onConnected(() -> {
+			master.execute(this::connectIfNeeded);
+			// so that the first caller who waits is notified without delay
+			schedule(this::connect, PRECONNECT_DELAY);
+		});
 	}
 
 	/**
@@ -84,84 +93,128 @@ final class Subscriptions implements Subscriber.Listener {
 	 * @return a handle to unsubscribe
 	 */
 	Timer.Cancellable subscribe(String channel, Runnable subscribed, Consumer<String> listener) {
-		Subscription subscription = new Subscription(subscribed, listener);
-		this.master.execute(() -> add(channel, subscription));
-		return () -> this.master.execute(() -> remove(channel, subscription));
+		Subscription subscription = new Subscription(channel, subscribed, listener);
+		this.master.execute(() -> add(subscription));
+		return () -> this.master.execute(() -> remove(subscription));
 	}
 
-	private void add(String channel, Subscription subscription) {
-		this.byChannel.computeIfAbsent(channel, (absent) -> new ArrayList<>(1)).add(subscription);
-		if (this.subscriber == null) {
+	private void add(Subscription subscription) {
+		this.byChannel.computeIfAbsent(subscription.channel, (absent) -> new ArrayList<>(1)).add(subscription);
+		if (this.connection != null) {
+			sendSubscribe(this.connection, subscription);
+		}
+		else {
 			connect();
 		}
-		else {
-			this.subscriber.subscribe(channel);
-			if (this.subscriber.isSubscribed(channel)) {
-				subscription.subscribed.run();
-			}
-		}
 	}
 
-	private void remove(String channel, Subscription subscription) {
-		List<Subscription> remaining = this.byChannel.get(channel);
+	private void remove(Subscription subscription) {
+		List<Subscription> remaining = this.byChannel.get(subscription.channel);
 		if (remaining != null && remaining.remove(subscription) && remaining.isEmpty()) {
-			this.byChannel.remove(channel);
-			if (this.subscriber != null) {
-				this.subscriber.unsubscribe(channel);
+			this.byChannel.remove(subscription.channel);
+			if (this.connection != null) {
+				sendUnsubscribe(this.connection, subscription.channel);
 			}
 		}
 	}
 
-	// after a failover, the former server may still accept the former subscriber
-	private void replaceSubscriber() {
-		if (this.subscriber != null) {
-			this.subscriber.close();
-			this.subscriber = null;
-		}
-		if (this.byChannel.isEmpty()) {
-			// so that the first caller who waits is notified without delay
-			schedule(this::connect, PRECONNECT_DELAY);
-		}
-		else {
+	private void connectIfNeeded() {
+		if (!this.byChannel.isEmpty()) {
 			connect();
 		}
 	}
 
 	private void connect() {
 		MasterClient client = this.master.client();
-		if (client != null && this.subscriber == null && !this.retryScheduled) {
-			this.subscriber = new Subscriber(this, this.timeout);
-			this.byChannel.keySet().forEach(this.subscriber::subscribe);
-			this.subscriber.connect(client.server(), this.master::execute);
+		if (client == null || this.connection != null || this.connecting) {
+			return;
+		}
+		this.connecting = true;
+		Futures.done()
+			.thenCompose((begun) -> client.connectSubscriber(this::received))
+			.whenComplete((opened, failure) -> {
+				if (failure == null) {
+					connected(opened);
+				}
+				else {
+					reconnectAfter(RETRY_DELAY);
+					logFailure(reason(failure));
+				}
+			});
+	}
+
+	private void connected(Channel opened) {
+		this.connection = opened;
+		this.connecting = false;
+		this.confirmed = false;
+		opened.closeFuture().addListener((closed) -> disconnected());
+		this.byChannel.values().stream().flatMap(List::stream).forEach((each) -> sendSubscribe(opened, each));
+	}
+
+	private void disconnected() {
+		this.connection = null;
+		if (this.confirmed || this.byChannel.isEmpty()) {
+			reconnectAfter(RECONNECT_DELAY);
+		}
+		else {
+			// a proxy may reject subscriptions by closing the connection
+			reconnectAfter(RETRY_DELAY);
+			logFailure(NO_ANSWER);
 		}
 	}
 
-	@Override
-	public void subscribed(String channel) {
-		if (this.failing) {
-			this.failing = false;
-			// a subscription succeeds only once, which may be too early to end the outage
-			schedule(this::endOutage, OutageLogger.QUIET);
+	private void reconnectAfter(Duration pause) {
+		this.connecting = true;
+		schedule(() -> {
+			this.connecting = false;
+			connectIfNeeded();
+		}, pause);
+	}
+
+	private void sendSubscribe(Channel connection, Subscription subscription) {
+		if (!connection.isOpen() || !subscriptionsOf(subscription.channel).contains(subscription)) {
+			return;
 		}
-		this.byChannel.getOrDefault(channel, List.of()).forEach((each) -> each.subscribed.run());
+		MasterClient.send(connection, RedisCommands.SUBSCRIBE, subscription.channel).whenComplete((reply, failure) -> {
+			if (failure == null) {
+				this.confirmed = true;
+				logSuccess();
+				subscription.subscribed.run();
+			}
+			else if (connection.isOpen()) {
+				// the connection stays, since a permission may concern only this channel
+				schedule(() -> sendSubscribe(connection, subscription), RETRY_DELAY);
+				logFailure(reason(failure));
+			}
+		});
 	}
 
-	private void endOutage() {
-		if (!this.failing) {
-			this.outage.succeeded();
-		}
+	private void sendUnsubscribe(Channel connection, String channel) {
+		MasterClient.send(connection, RedisCommands.UNSUBSCRIBE, channel).whenComplete((reply, failure) -> {
+			if (failure != null && connection.isOpen()) {
+				logFailure(reason(failure));
+				// the next connection does not have this channel
+				connection.close();
+			}
+		});
 	}
 
-	@Override
-	public void received(String channel, String message) {
-		this.byChannel.getOrDefault(channel, List.of()).forEach((each) -> each.listener.accept(message));
+	private void received(String channel, String message) {
+		subscriptionsOf(channel).forEach((each) -> each.listener.accept(message));
 	}
 
-	@Override
-	public void failed(Throwable failure) {
-		retryAfter(RETRY_DELAY);
+	private List<Subscription> subscriptionsOf(String channel) {
+		return this.byChannel.getOrDefault(channel, List.of());
+	}
+
+	private static String reason(Throwable failure) {
+		Throwable cause = Futures.unwrap(failure);
+		return RedissonLockNode.isErrorReply(cause) ? ServerError.textWithAdvice(cause) : NO_ANSWER;
+	}
+
+	// without a connection for commands, the master is reported as unreachable instead
+	private void logFailure(String reason) {
 		if (this.master.client() != null && !this.byChannel.isEmpty()) {
-			String reason = RedissonLockNode.isErrorReply(failure) ? ServerError.textWithAdvice(failure) : "no answer";
 			this.failing = true;
 			this.outage.failed("subscription",
 					("The Redis master %s does not notify this instance of free locks (%s): callers that wait may notice "
@@ -170,26 +223,15 @@ final class Subscriptions implements Subscriber.Listener {
 		}
 	}
 
-	@Override
-	public void disconnected() {
-		this.subscriber = null;
-		retryAfter(RECONNECT_DELAY);
-	}
-
-	private void retryAfter(Duration delay) {
-		if (!this.retryScheduled) {
-			schedule(this::retry, delay);
-			this.retryScheduled = true;
-		}
-	}
-
-	private void retry() {
-		this.retryScheduled = false;
-		if (this.subscriber != null) {
-			this.byChannel.keySet().forEach(this.subscriber::subscribe);
-		}
-		else if (!this.byChannel.isEmpty()) {
-			connect();
+	// a subscription succeeds only once, which may be too early to end the outage
+	private void logSuccess() {
+		if (this.failing) {
+			this.failing = false;
+			schedule(() -> {
+				if (!this.failing) {
+					this.outage.succeeded();
+				}
+			}, OutageLogger.QUIET);
 		}
 	}
 
@@ -198,15 +240,18 @@ final class Subscriptions implements Subscriber.Listener {
 	}
 
 	/**
-	 * The callbacks of one subscription. Not a record, since two may have the same ones.
+	 * One subscription. Not a record, since two with the same callbacks are not equal.
 	 */
 	private static final class Subscription {
+
+		private final String channel;
 
 		private final Runnable subscribed;
 
 		private final Consumer<String> listener;
 
-		Subscription(Runnable subscribed, Consumer<String> listener) {
+		Subscription(String channel, Runnable subscribed, Consumer<String> listener) {
+			this.channel = channel;
 			this.subscribed = subscribed;
 			this.listener = listener;
 		}

@@ -31,6 +31,7 @@ import java.util.logging.Logger;
 import java.util.random.RandomGenerator;
 
 import io.github.redlock.autoconfigure.MasterProbe;
+import io.github.redlock.autoconfigure.Refusal;
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.OutageLogger;
 import io.github.redlock.quorum.time.Timer;
@@ -45,7 +46,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests for {@link Subscriptions} and their {@link Subscriber}.
+ * Tests for {@link Subscriptions}.
  */
 class SubscriptionsTests {
 
@@ -148,6 +149,17 @@ class SubscriptionsTests {
 		assertThat(this.logged).allMatch((each) -> each.getMessage().contains("(NOPERM "));
 		this.probe.command("ACL", "SETUSER", "default", "allchannels");
 		await().until(() -> this.confirmations.get() == 2);
+	}
+
+	@Test
+	void subscriptionIsRepeatedUntilAScriptNoLongerBlocksTheServer() {
+		awaitEarlierChanges();
+		Refusal.BUSY.begin(this.redis.get(0));
+		this.master.subscribeToReleases(List.of("key"), this.confirmations::incrementAndGet);
+		await().until(() -> !this.logged.isEmpty());
+		Refusal.BUSY.end(this.redis.get(0));
+		assertThat(this.logged.remove().getMessage()).contains("(BUSY ");
+		await().until(() -> this.confirmations.get() == 1);
 	}
 
 	@Test
