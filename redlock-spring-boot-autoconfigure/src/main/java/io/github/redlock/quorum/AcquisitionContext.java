@@ -61,7 +61,7 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 	}
 
 	/**
-	 * Return for how long a caller of this process holds any of the keys.
+	 * Return for how long callers of this process hold any of the keys.
 	 * @return the time, or {@code null} if none has a valid lease
 	 */
 	@Nullable Duration remainingOfLeaseOn(List<String> keys) {
@@ -70,7 +70,7 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 			.map(CompletableFuture::join)
 			.filter(HeldLease::isValid)
 			.map((held) -> Durations.max(held.remaining(), held.options().atLeast().minus(held.heldByMonotonicClock())))
-			.findFirst()
+			.max(Duration::compareTo)
 			.orElse(null);
 	}
 

@@ -113,7 +113,7 @@ final class LockFailures {
 
 	static QuorumUnavailableException expired(List<String> keys) {
 		return new QuorumUnavailableException("The lock on " + keys
-				+ " was granted, but the lease expired before it could be returned: the process must have been paused",
+				+ " was granted, but the lease ended before it could be returned: the process was paused, or the lock was broken",
 				keys, Map.of());
 	}
 

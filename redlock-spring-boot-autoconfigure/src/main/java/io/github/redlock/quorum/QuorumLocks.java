@@ -222,7 +222,8 @@ public final class QuorumLocks implements AutoCloseable {
 	public CompletableFuture<Integer> breakLock(String key) {
 		List<HeldLease> broken = this.notifier.held().stream().filter((lease) -> lease.keys().contains(key)).toList();
 		CompletableFuture<Integer> call = askAll((master, answer) -> master.breakLock(key, answer));
-		// after the request, since their holders release their locks at once
+		// a release that overtakes the request would expose the next holder's lock to it
+		this.loop.execute(() -> broken.forEach((lease) -> lease.grant().round().deferReleaseUntil(call)));
 		broken.forEach(HeldLease::lose);
 		return Futures.continuedOn(call, this.notifier.callbacks());
 	}

@@ -66,9 +66,10 @@ class AtLeastTests {
 	@Test
 	void anotherCallerOfTheProcessLearnsTheMinimumTimeIfItExceedsTheLease() {
 		Duration duration = PausedWorld.LEASE.multipliedBy(100);
+		this.client.lock("short").acquire();
 		this.client.lock("a").atLeast(duration).acquire();
 		assertThatExceptionOfType(LockBusyException.class)
-			.isThrownBy(() -> this.client.lock("a").waitFor(Duration.ZERO).acquire())
+			.isThrownBy(() -> this.client.lock("short", "a").waitFor(Duration.ZERO).acquire())
 			.satisfies((busy) -> assertThat(busy.getRemaining()).isEqualTo(duration));
 	}
 

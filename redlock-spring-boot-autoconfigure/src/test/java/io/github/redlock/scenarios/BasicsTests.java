@@ -151,6 +151,24 @@ class BasicsTests extends TwoInstances {
 		}
 	}
 
+	// a master that lacks the script of the break receives it a second time, and later
+	@Test
+	void breakDoesNotHitTheNextHolderIfTheBrokenOneReleasesAtOnce() throws Exception {
+		for (int i = 0; i < 20; i++) {
+			String contended = this.key + i;
+			probes().forEach((master) -> master.command("SCRIPT", "FLUSH"));
+			Lease broken = this.one.lock(contended).acquire();
+			broken.onLost(broken::closeAsync);
+			CompletableFuture<Lease> waiting = ((i % 2 == 0) ? this.one : this.other).lock(contended).acquireAsync();
+			soon().until(() -> holders(contended) == 5);
+			assertThat(this.one.breakLock(contended)).isGreaterThanOrEqualTo(3);
+			try (Lease next = waiting.get(10, TimeUnit.SECONDS)) {
+				assertThat(this.other.client().inspect(contended)).isPresent();
+				assertThat(next.isValid()).isTrue();
+			}
+		}
+	}
+
 	@Test
 	void atMostOneOfManySingleAttemptsSucceeds() throws Exception {
 		int contenders = 5;

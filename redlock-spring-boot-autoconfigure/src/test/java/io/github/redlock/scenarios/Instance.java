@@ -58,6 +58,10 @@ final class Instance implements AutoCloseable {
 		return client().lock(keys);
 	}
 
+	int breakLock(String key) {
+		return this.context.getBean(QuorumLocks.class).breakLock(key).join();
+	}
+
 	RedLockClient client() {
 		return this.context.getBean(RedLockClient.class);
 	}

@@ -97,7 +97,7 @@ class TimeTests extends TwoInstances {
 			var spec = engine.client().lock(this.key).lease(Duration.ofSeconds(10)).waitFor(Duration.ZERO);
 			assertThatExceptionOfType(QuorumUnavailableException.class)
 				.isThrownBy(() -> (asynchronously ? joined(spec.acquireAsync()) : spec.acquire()).close())
-				.withMessageContaining("must have been paused");
+				.withMessageContaining("the process was paused");
 			soon().atMost(Duration.ofSeconds(5)).until(() -> holders(this.key) == 0);
 		}
 	}
