@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelPipeline;
@@ -183,26 +184,46 @@ final class MasterClient implements LockScript.Sender {
 	}
 
 	/**
-	 * Open a connection for subscriptions to the server that receives the commands. It is
-	 * closed along with the connection for commands, and Redisson does not restore it.
+	 * Open a connection for subscriptions to the server that receives the commands. It
+	 * ends along with the connection for commands, even while it is being established.
+	 * Redisson does not restore it.
 	 * @param onMessage receives the channel and the text of each message
-	 * @return a future of the connection, which completes on its thread
+	 * @return a future of the connection, which completes on its thread; it fails if the
+	 * server does not answer within the connect timeout
 	 */
 	CompletionStage<Channel> connectSubscriber(BiConsumer<String, String> onMessage) {
-		return RedisConnection.getFrom(this.channel).getRedisClient().connectAsync().thenApplyAsync((opened) -> {
-			Channel subscriber = opened.getChannel();
-			ChannelFutureListener closeAlong = (closed) -> subscriber.close();
-			this.channel.closeFuture().addListener(closeAlong);
-			subscriber.closeFuture().addListener((closed) -> {
-				this.channel.closeFuture().removeListener(closeAlong);
-				opened.closeAsync();
-			});
-			Queue<QueueCommandHolder> unanswered = subscriber.attr(CommandsQueue.COMMANDS_QUEUE).get();
-			subscriber.pipeline()
-				.replace(CommandDecoder.class, null, new PubSubDecoder(onMessage,
-						() -> ((CommandData<?, ?>) unanswered.remove().getCommand()).getPromise()));
-			return subscriber;
-		}, sender());
+		CompletableFuture<Channel> attempt = RedisConnection.getFrom(this.channel)
+			.getRedisClient()
+			.connectAsync()
+			.thenApplyAsync((opened) -> toSubscriber(opened, onMessage), sender())
+			.toCompletableFuture();
+		// the attempt itself never ends if the Redisson client is closed meanwhile
+		CompletableFuture<Channel> result = attempt.copy();
+		ChannelFutureListener endAlong = (closed) -> {
+			result.completeExceptionally(new RedisConnectionException(LOST));
+			attempt.thenAccept(Channel::close);
+		};
+		ChannelFuture commandsClosed = this.channel.closeFuture().addListener(endAlong);
+		attempt.whenComplete((subscriber, failure) -> {
+			if (failure == null) {
+				subscriber.closeFuture().addListener((closed) -> commandsClosed.removeListener(endAlong));
+			}
+			else {
+				commandsClosed.removeListener(endAlong);
+			}
+		});
+		return result;
+	}
+
+	private static Channel toSubscriber(RedisConnection connection, BiConsumer<String, String> onMessage) {
+		Channel subscriber = connection.getChannel();
+		// otherwise, Redisson would reconnect
+		subscriber.closeFuture().addListener((closed) -> connection.closeAsync());
+		Queue<QueueCommandHolder> unanswered = subscriber.attr(CommandsQueue.COMMANDS_QUEUE).get();
+		subscriber.pipeline()
+			.replace(CommandDecoder.class, null, new PubSubDecoder(onMessage,
+					() -> ((CommandData<?, ?>) unanswered.remove().getCommand()).getPromise()));
+		return subscriber;
 	}
 
 	/**

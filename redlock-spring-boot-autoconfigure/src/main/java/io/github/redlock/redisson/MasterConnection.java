@@ -316,7 +316,7 @@ final class MasterConnection {
 			Misconfiguration misconfigured = MasterCheck.misconfiguration(this.address, ex);
 			boolean answered = misconfigured != null
 					|| RedissonLockNode.isErrorReply(NestedExceptionUtils.getMostSpecificCause(ex));
-			retryLater(misconfigured, rootMessage(ex), answered);
+			retryLater(misconfigured, describe(ex), answered);
 		}
 		finally {
 			this.firstAttempt.complete(null);
@@ -537,7 +537,10 @@ final class MasterConnection {
 		}
 	}
 
-	private String rootMessage(Throwable failure) {
+	/**
+	 * Describe why a connection or a command has failed, with advice if there is any.
+	 */
+	String describe(Throwable failure) {
 		Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
 		boolean tls = MasterAddress.isForTls(this.address.urls().get(0));
 		if (cause instanceof TimeoutException) {

@@ -29,6 +29,8 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import io.github.redlock.quorum.master.AcquireReply.NewMaster;
 import io.github.redlock.quorum.master.LockNode;
@@ -266,11 +268,12 @@ final class RedissonLockNode implements LockNode {
 
 	@Override
 	public void subscribe(String process, Runnable subscribed, ObjIntConsumer<String> announced) {
-		String prefix = this.keys.lock("");
+		Pattern aheadAndLock = Pattern.compile("(\\d{1,9}) " + Pattern.quote(this.keys.lock("")) + "(.*)",
+				Pattern.DOTALL);
 		this.subscriptions.subscribe(LockKeys.processChannel(process), subscribed, (message) -> {
-			String[] aheadAndLock = message.split(" ", 2);
-			if (aheadAndLock[1].startsWith(prefix)) {
-				announced.accept(aheadAndLock[1].substring(prefix.length()), Integer.parseInt(aheadAndLock[0]));
+			Matcher announcement = aheadAndLock.matcher(message);
+			if (announcement.matches()) {
+				announced.accept(announcement.group(2), Integer.parseInt(announcement.group(1)));
 			}
 		});
 	}

@@ -19,7 +19,8 @@ package io.github.redlock.redisson;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -35,7 +36,8 @@ import org.redisson.client.protocol.RedisCommands;
 /**
  * The channel subscriptions of one master. They share one connection to the server that
  * receives the commands. If it is lost, a new one is opened, and all subscriptions are
- * sent again. Redisson could restore them, but would not report if that fails.
+ * sent again. Redisson could restore them, but would not report if that fails. Commands
+ * have no timeout: {@link ConnectionWatch} closes a silent connection.
  * <p>
  * Any thread may subscribe. The state is confined to the thread of the connections.
  */
@@ -49,19 +51,21 @@ final class Subscriptions {
 	/** Long enough not to delay the start of the application. */
 	private static final Duration PRECONNECT_DELAY = Duration.ofSeconds(5);
 
-	private static final String NO_ANSWER = "no answer";
+	/** Writing thousands of commands at once would delay the renewals. */
+	private static final int MAX_RESTORED_AT_ONCE = 256;
 
 	private final MasterConnection master;
 
-	private final Map<String, List<Subscription>> byChannel = new HashMap<>();
+	/** The oldest channel first, which is the one of this process. */
+	private final Map<String, List<Subscription>> byChannel = new LinkedHashMap<>();
 
 	private final OutageLogger outage;
 
 	/** The connection, while it is open. */
 	private @Nullable Channel connection;
 
-	/** Whether an attempt to connect is in progress, or the pause before the next one. */
-	private boolean connecting;
+	/** From an attempt to connect until the pause after its connection has ended. */
+	private boolean attempted;
 
 	/** Whether the server has confirmed a subscription on this connection. */
 	private boolean confirmed;
@@ -126,10 +130,10 @@ final class Subscriptions {
 
 	private void connect() {
 		MasterClient client = this.master.client();
-		if (client == null || this.connection != null || this.connecting) {
+		if (client == null || this.attempted) {
 			return;
 		}
-		this.connecting = true;
+		this.attempted = true;
 		Futures.done()
 			.thenCompose((begun) -> client.connectSubscriber(this::received))
 			.whenComplete((opened, failure) -> {
@@ -138,17 +142,25 @@ final class Subscriptions {
 				}
 				else {
 					reconnectAfter(RETRY_DELAY);
-					logFailure(reason(failure));
+					logFailure(this.master.describe(failure));
 				}
 			});
 	}
 
 	private void connected(Channel opened) {
 		this.connection = opened;
-		this.connecting = false;
 		this.confirmed = false;
 		opened.closeFuture().addListener((closed) -> disconnected());
-		this.byChannel.values().stream().flatMap(List::stream).forEach((each) -> sendSubscribe(opened, each));
+		restore(opened, this.byChannel.values().stream().flatMap(List::stream).toList().iterator());
+	}
+
+	private void restore(Channel connection, Iterator<Subscription> remaining) {
+		for (int sent = 0; sent < MAX_RESTORED_AT_ONCE && remaining.hasNext(); sent++) {
+			sendSubscribe(connection, remaining.next());
+		}
+		if (remaining.hasNext()) {
+			schedule(() -> restore(connection, remaining), Duration.ZERO);
+		}
 	}
 
 	private void disconnected() {
@@ -159,14 +171,13 @@ final class Subscriptions {
 		else {
 			// a proxy may reject subscriptions by closing the connection
 			reconnectAfter(RETRY_DELAY);
-			logFailure(NO_ANSWER);
+			logFailure("the connection was closed without an answer");
 		}
 	}
 
 	private void reconnectAfter(Duration pause) {
-		this.connecting = true;
 		schedule(() -> {
-			this.connecting = false;
+			this.attempted = false;
 			connectIfNeeded();
 		}, pause);
 	}
@@ -184,7 +195,7 @@ final class Subscriptions {
 			else if (connection.isOpen()) {
 				// the connection stays, since a permission may concern only this channel
 				schedule(() -> sendSubscribe(connection, subscription), RETRY_DELAY);
-				logFailure(reason(failure));
+				logFailure(this.master.describe(failure));
 			}
 		});
 	}
@@ -192,7 +203,7 @@ final class Subscriptions {
 	private void sendUnsubscribe(Channel connection, String channel) {
 		MasterClient.send(connection, RedisCommands.UNSUBSCRIBE, channel).whenComplete((reply, failure) -> {
 			if (failure != null && connection.isOpen()) {
-				logFailure(reason(failure));
+				logFailure(this.master.describe(failure));
 				// the next connection does not have this channel
 				connection.close();
 			}
@@ -207,11 +218,6 @@ final class Subscriptions {
 		return this.byChannel.getOrDefault(channel, List.of());
 	}
 
-	private static String reason(Throwable failure) {
-		Throwable cause = Futures.unwrap(failure);
-		return RedissonLockNode.isErrorReply(cause) ? ServerError.textWithAdvice(cause) : NO_ANSWER;
-	}
-
 	// without a connection for commands, the master is reported as unreachable instead
 	private void logFailure(String reason) {
 		if (this.master.client() != null && !this.byChannel.isEmpty()) {
@@ -223,7 +229,7 @@ final class Subscriptions {
 		}
 	}
 
-	// a subscription succeeds only once, which may be too early to end the outage
+	// an outage ends only after a quiet time, when no further success may follow
 	private void logSuccess() {
 		if (this.failing) {
 			this.failing = false;

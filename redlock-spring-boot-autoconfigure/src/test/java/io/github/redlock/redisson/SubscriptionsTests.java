@@ -16,6 +16,10 @@
 
 package io.github.redlock.redisson;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -91,6 +95,33 @@ class SubscriptionsTests {
 		loseConnectionUntilRestored();
 		subscription.cancel();
 		await().until(() -> subscribedKeys() == 0);
+	}
+
+	@Test
+	void subscriptionIsRestoredIfTheServerRestartsBeforeItHasAcceptedTheNextConnection() throws IOException {
+		this.master.subscribeToReleases(List.of("key"), this.confirmations::incrementAndGet);
+		await().until(() -> this.confirmations.get() == 1);
+		try (Socket operator = new Socket(InetAddress.getLoopbackAddress(), this.redis.get(0).port())) {
+			operator.getOutputStream()
+				.write("CLIENT KILL TYPE pubsub\r\nCLIENT PAUSE 10000\r\n".getBytes(StandardCharsets.US_ASCII));
+			await().during(Duration.ofMillis(600)).until(() -> this.confirmations.get() == 1);
+		}
+		this.redis.get(0).kill();
+		this.redis.get(0).start();
+		await().until(() -> this.confirmations.get() == 2);
+	}
+
+	@Test
+	void messagesThatAreNoAnnouncementsAreIgnored() {
+		Queue<String> announced = new ConcurrentLinkedQueue<>();
+		this.master.subscribe("process", this.confirmations::incrementAndGet,
+				(key, ahead) -> announced.add(key + " " + ahead));
+		await().until(() -> this.confirmations.get() == 1);
+		for (String message : List.of("hello", "", "x lock:a", "99999999999 lock:a", "0 other:a", "7 lock:a b")) {
+			assertThat(this.probe.command("PUBLISH", LockKeys.processChannel("process"), message)).isEqualTo(":1");
+		}
+		await().untilAsserted(() -> assertThat(announced).containsExactly("a b 7"));
+		assertThat(this.confirmations).hasValue(1);
 	}
 
 	@Test
