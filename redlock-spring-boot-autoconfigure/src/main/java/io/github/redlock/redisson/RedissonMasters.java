@@ -170,7 +170,7 @@ public final class RedissonMasters implements Masters {
 		cluster.setScanInterval((int) CLUSTER_SCAN_INTERVAL.toMillis());
 		// only one shard stores locks
 		cluster.setCheckSlotsCoverage(false);
-		// otherwise, Redisson would ask the cluster whether it supports them
+		// otherwise, Redisson would send a command to detect sharded subscriptions
 		cluster.setShardedSubscriptionMode(ShardedSubscriptionMode.OFF);
 		return primaryOnly(cluster);
 	}
