@@ -121,8 +121,8 @@ final class InMemoryNode implements LockNode {
 	}
 
 	@Override
-	public CompletionStage<Boolean> breakLock(String key) {
-		return locked(() -> table.breakLock(this.keyPrefix + key));
+	public CompletionStage<Boolean> breakLock(String key, List<String> owners) {
+		return locked(() -> table.breakLock(this.keyPrefix + key, owners));
 	}
 
 	// called under the lock

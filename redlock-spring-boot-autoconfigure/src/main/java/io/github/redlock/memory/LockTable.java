@@ -180,13 +180,14 @@ public final class LockTable {
 		return ahead;
 	}
 
-	public boolean breakLock(String key) {
-		boolean held = isHeld(key);
-		this.locks.remove(key);
-		if (held) {
+	public boolean breakLock(String key, List<String> owners) {
+		String holder = holder(key);
+		boolean broken = holder != null && owners.contains(holder);
+		if (broken) {
+			this.locks.remove(key);
 			announce(key, true, null);
 		}
-		return held;
+		return broken;
 	}
 
 	public @Nullable String holder(String key) {

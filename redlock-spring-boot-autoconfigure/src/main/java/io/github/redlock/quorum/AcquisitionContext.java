@@ -65,13 +65,29 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 	 * @return the time, or {@code null} if none has a valid lease
 	 */
 	@Nullable Duration remainingOfLeaseOn(List<String> keys) {
-		return firstCallers(keys).map(Acquisition::result)
-			.filter((result) -> result.isDone() && !result.isCompletedExceptionally())
-			.map(CompletableFuture::join)
+		return firstCallers(keys).flatMap(AcquisitionContext::leaseOf)
 			.filter(HeldLease::isValid)
 			.map((held) -> Durations.max(held.remaining(), held.options().atLeast().minus(held.heldByMonotonicClock())))
 			.max(Duration::compareTo)
 			.orElse(null);
+	}
+
+	/**
+	 * End the lease of this process on a key, if it belongs to one of the owners.
+	 */
+	void loseLeaseOn(String key, List<String> owners) {
+		this.callers.first(key).ifPresent((caller) -> leaseOf(caller).forEach((lease) -> {
+			if (owners.contains(lease.grant().round().request().owner())) {
+				lease.lose();
+				// if it has just been closed, it must not pass the lock on
+				caller.leaveLocalQueues();
+			}
+		}));
+	}
+
+	private static Stream<HeldLease> leaseOf(Acquisition caller) {
+		CompletableFuture<HeldLease> result = caller.result();
+		return (result.isDone() && !result.isCompletedExceptionally()) ? Stream.of(result.join()) : Stream.empty();
 	}
 
 	/**

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -212,7 +213,7 @@ public final class QuorumLocks implements AutoCloseable {
 	}
 
 	/**
-	 * Remove a lock from all masters, whoever holds it. A holder in another process
+	 * Remove the lock of the current holder from all masters. A holder in another process
 	 * notices this only at its next renewal or when its lease expires. Until then,
 	 * another caller may hold the lock as well. Use this only if you know that the holder
 	 * has stopped working.
@@ -220,12 +221,21 @@ public final class QuorumLocks implements AutoCloseable {
 	 * @return a future of the number of masters that had the lock
 	 */
 	public CompletableFuture<Integer> breakLock(String key) {
-		List<HeldLease> broken = this.notifier.held().stream().filter((lease) -> lease.keys().contains(key)).toList();
-		CompletableFuture<Integer> call = askAll((master, answer) -> master.breakLock(key, answer));
-		// a release that overtakes the request would expose the next holder's lock to it
-		this.loop.execute(() -> broken.forEach((lease) -> lease.grant().round().deferReleaseUntil(call)));
-		broken.forEach(HeldLease::lose);
-		return Futures.continuedOn(call, this.notifier.callbacks());
+		return Futures.continuedOn(
+				this.loop
+					.submitRelease(() -> this.inspection.owners(key).thenCompose((found) -> breakLock(key, found))),
+				this.notifier.callbacks());
+	}
+
+	// the request names the owners, since a release and the next holder may overtake it
+	private CompletableFuture<Integer> breakLock(String key, Map<Master, String> found) {
+		List<String> owners = List.copyOf(found.values());
+		this.context.loseLeaseOn(key, owners);
+		return new QuorumCall(this.quorum,
+				(master, answer) -> master.breakLock(key, owners,
+						(removed) -> answer.accept(removed != null && (removed || found.containsKey(master)))))
+			.allAnswered()
+			.thenApply(QuorumCall::yes);
 	}
 
 	// begins after the releases that have been requested

@@ -244,8 +244,9 @@ final class RedissonLockNode implements LockNode {
 	}
 
 	@Override
-	public CompletionStage<Boolean> breakLock(String key) {
-		return evaluate(LockScript.BREAK, List.of(this.keys.lock(key)), this.keys.channel(key));
+	public CompletionStage<Boolean> breakLock(String key, List<String> owners) {
+		return evaluate(LockScript.BREAK, List.of(this.keys.lock(key)), this.keys.channel(key),
+				" " + String.join(" ", owners) + " ");
 	}
 
 	@Override
@@ -262,8 +263,10 @@ final class RedissonLockNode implements LockNode {
 
 	@Override
 	public CompletionStage<Boolean> quarantine(Duration step) {
-		return evaluate(LockScript.CLOCK_SET, this.membership, Long.toString(step.toMillis()), this.quarantine,
-				this.runField, Long.toString(this.agreedTime.getAsLong()));
+		CompletionStage<Boolean> begun = evaluate(LockScript.CLOCK_SET, this.membership, Long.toString(step.toMillis()),
+				this.quarantine, this.runField, Long.toString(this.agreedTime.getAsLong()));
+		// earlier grants of a group still await their WAIT, which precedes this ping
+		return this.connection.isGroup() ? begun.thenCompose((answer) -> ping().thenApply((pong) -> answer)) : begun;
 	}
 
 	@Override

@@ -19,11 +19,13 @@ package io.github.redlock.autoconfigure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.github.redlock.Lease;
 import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.RedLockClient;
+import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.time.Timer;
@@ -211,6 +213,32 @@ class ClusterTests {
 			awaitSubscribedKeys(2);
 			assertThat(replica.channels("redisson_lock__channel:*:a")).isZero();
 			cluster.awaitReplicas();
+		}
+	}
+
+	// the process counts grants again once the quarantine is confirmed
+	@Test
+	@Tag("long")
+	void quarantineForAClockStepIsConfirmedAfterEarlierGrants() {
+		RedLockClient redLock = instance();
+		try (RedissonMasters masters = connectWithoutPolling()) {
+			LockNode master = masters.nodes().get(0);
+			// the second time, the server knows the script, and executes it at once
+			for (int i = 0; i < 2; i++) {
+				redLock.lock("votes").waitFor(LONG).acquire().close();
+				LockRequest request = new LockRequest(List.of("stepped" + i), "owner", QUARANTINE, 0, 1);
+				CompletableFuture<AcquireReply> beforeQuarantine = new CompletableFuture<>();
+				master.batch(() -> {
+					master.acquire(request, 1).thenAccept((timed) -> beforeQuarantine.complete(timed.reply()));
+					master.quarantine(Duration.ofSeconds(1)).thenRun(() -> beforeQuarantine.cancel(false));
+				});
+				assertThat(beforeQuarantine).succeedsWithin(LONG).isInstanceOf(AcquireReply.Granted.class);
+				await().atMost(LONG)
+					.until(() -> !MasterProbe.of(cluster.owner())
+						.command("EXISTS", "redlock:{redlock}:member")
+						.equals(":1"));
+			}
+			redLock.lock("votes").waitFor(LONG).acquire().close();
 		}
 	}
 

@@ -308,7 +308,7 @@ class LockTableTests {
 				await(master.acquire(ask(process, 10 + i), 1));
 			}
 			this.table.release(holder, 0, false);
-			await(broken ? master.breakLock("key") : master.release(holder, 0, false));
+			await(broken ? master.breakLock("key", List.of(holder.owner())) : master.release(holder, 0, false));
 			Awaitility.await()
 				.untilAsserted(() -> assertThat(announced).containsExactlyInAnyOrderElementsOf(this.notified));
 		}
@@ -316,9 +316,23 @@ class LockTableTests {
 
 	@Test
 	void findsNoLockToBreakOnceItHasExpired() {
-		ask("holder", 1);
+		LockRequest holder = ask("holder", 1);
 		this.micros += TimeUnit.MICROSECONDS.convert(LEASE);
-		assertThat(this.table.breakLock("key")).isFalse();
+		assertThat(this.table.breakLock("key", List.of(holder.owner()))).isFalse();
+	}
+
+	@Test
+	void lateBreakSparesALaterHolder() {
+		try (RedisMasters redis = RedisMasters.start(1); RedissonMasters scripts = scripts(redis.get(0))) {
+			LockNode master = scripts.nodes().get(0);
+			LockRequest later = ask("later", 1);
+			await(master.acquire(later, 1));
+			List<String> earlier = List.of("earlier", later.owner().substring(1), "unknown");
+			assertThat(await(master.breakLock("key", earlier))).isEqualTo(this.table.breakLock("key", earlier))
+				.isFalse();
+			List<String> both = List.of("earlier", later.owner());
+			assertThat(await(master.breakLock("key", both))).isEqualTo(this.table.breakLock("key", both)).isTrue();
+		}
 	}
 
 	@Test

@@ -21,6 +21,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -265,7 +266,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	 * @param key the key
 	 */
 	void forgetLock(String key) {
-		this.table.breakLock(key);
+		this.table.breakLock(key, Collections.singletonList(holder(key)));
 	}
 
 	void addListener(RedLockListener listener) {
@@ -392,7 +393,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 			}
 			case "inspect" -> {
 				this.inspections++;
-				yield acquire(table, new LockRequest(List.of("nothing"), "", Duration.ZERO), 0);
+				yield acquire(table, new LockRequest(strings(arguments[0]), "", Duration.ZERO), 0);
 			}
 			case "quarantine" -> {
 				this.quarantines++;
@@ -408,10 +409,15 @@ final class PausedWorld implements InvocationHandler, Clocks {
 			case "release" -> CompletableFuture.completedStage(
 					table.release((LockRequest) arguments[0], (Integer) arguments[1], (Boolean) arguments[2]));
 			case "rejoinQueues" -> CompletableFuture.completedStage(table.rejoinQueues((LockRequest) arguments[0]));
-			case "breakLock" -> CompletableFuture.completedStage(table.breakLock((String) arguments[0]));
+			case "breakLock" ->
+				CompletableFuture.completedStage(table.breakLock((String) arguments[0], strings(arguments[1])));
 			case "subscribe" -> subscribe(table, arguments);
 			default -> InvocationHandler.invokeDefault(proxy, method, arguments);
 		};
+	}
+
+	private static List<String> strings(Object list) {
+		return ((List<?>) list).stream().map(String.class::cast).toList();
 	}
 
 	private Object acquire(LockTable table, LockRequest request, long proposal) {

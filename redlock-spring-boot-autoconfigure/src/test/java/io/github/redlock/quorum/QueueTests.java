@@ -106,6 +106,8 @@ class QueueTests implements InvocationHandler, Clocks {
 
 	private long lastTicket;
 
+	private String lastOwner = "";
+
 	@Test
 	void allWaitersFailIfAPauseOutlastsTheirWaitTime() {
 		QuorumLocks locks = locks(Runnable::run);
@@ -239,6 +241,22 @@ class QueueTests implements InvocationHandler, Clocks {
 		locks.breakLock("a");
 		assertThat(notified).isTrue();
 		assertThat(lease.isValid()).isFalse();
+	}
+
+	@Test
+	void holderThatClosesItsLeaseDoesNotPassOnALockThatThisProcessBreaks() {
+		this.granting = true;
+		QuorumLocks locks = locks(Runnable::run);
+		List<CompletableFuture<Lease>> callers = Stream.generate(() -> acquire(locks)).limit(3).toList();
+		callers.get(0).join().close();
+		this.answered = new CompletableFuture<>();
+		locks.breakLock("a");
+		this.loopBlocked = true;
+		this.answered.complete(null);
+		callers.get(1).join().closeAsync();
+		this.loopBlocked = false;
+		assertThat(acquiresOf(() -> this.blockedTasks.forEach(Runnable::run))).isOne();
+		assertThat(callers.get(2)).isCompleted();
 	}
 
 	@Test
@@ -592,8 +610,12 @@ class QueueTests implements InvocationHandler, Clocks {
 		return switch (method.getName()) {
 			case "acquire" -> {
 				this.lastTicket = ((LockRequest) arguments[0]).ticket();
+				this.lastOwner = ((LockRequest) arguments[0]).owner();
 				yield this.answered.thenApply((now) -> new TimedReply(reply(), this.nanos / 1000));
 			}
+			case "inspect" -> this.answered
+				.thenApply((now) -> new TimedReply(new Busy(null, 0, this.lastOwner, QueueState.NONE, null, false),
+						this.nanos / 1000));
 			case "release" -> this.released;
 			case "rejoinQueues" -> this.released.thenApply((held) -> 0);
 			case "ping", "breakLock", "confirm", "extend" -> CompletableFuture.completedStage(true);

@@ -553,8 +553,10 @@ final class SimulatedMaster {
 			return true;
 		}
 		return watched(request, () -> {
-			boolean anyOwner = (this.bug == PlantedBug.RELEASE_WITHOUT_OWNER_CHECK)
-					&& request.keys().stream().filter(this.table::breakLock).count() > 0;
+			boolean anyOwner = (this.bug == PlantedBug.RELEASE_WITHOUT_OWNER_CHECK) && request.keys()
+				.stream()
+				.filter((key) -> this.table.breakLock(key, Collections.singletonList(holder(key))))
+				.count() > 0;
 			int toRefuse = (this.bug != PlantedBug.NO_TOMBSTONE && !anyOwner) ? unanswered : 0;
 			return releaseAndPublish(request, toRefuse, waiting) || anyOwner;
 		});

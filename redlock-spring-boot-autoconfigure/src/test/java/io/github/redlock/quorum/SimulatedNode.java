@@ -214,7 +214,7 @@ final class SimulatedNode implements LockNode {
 	}
 
 	@Override
-	public CompletionStage<Boolean> breakLock(String key) {
+	public CompletionStage<Boolean> breakLock(String key, List<String> owners) {
 		throw new UnsupportedOperationException("nobody breaks locks here");
 	}
 

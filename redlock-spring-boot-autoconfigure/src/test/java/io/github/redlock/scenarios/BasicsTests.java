@@ -170,6 +170,17 @@ class BasicsTests extends TwoInstances {
 	}
 
 	@Test
+	void breakRemovesForeignHoldersOfAnyKind() {
+		probe(0).command("SET", stored(this.key), "plain");
+		for (int i = 1; i < 5; i++) {
+			probe(i).command("HSET", stored(this.key), "client\t" + i, "1");
+		}
+		assertThat(this.one.breakLock(this.key)).isEqualTo(5);
+		assertThat(probes()).allMatch((master) -> master.command("EXISTS", stored(this.key)).equals(":0"));
+		assertThat(this.one.breakLock(this.key)).isZero();
+	}
+
+	@Test
 	void atMostOneOfManySingleAttemptsSucceeds() throws Exception {
 		int contenders = 5;
 		ExecutorService threads = Executors.newFixedThreadPool(contenders);

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The non-blocking interface to one master. Each operation is atomic on the master, and
- * can safely be repeated. Operations of one process reach the master in the order of the
- * calls, unless the connection breaks in between.
+ * can safely be repeated. Operations of one process usually reach the master in the order
+ * of the calls, but safety must not depend on that.
  * <p>
  * No method blocks or throws. If an operation fails, its stage fails, with an
  * {@link ErrorReplyException} if the master returned an error. If the answer is lost, the
@@ -148,10 +148,11 @@ public interface LockNode {
 	CompletionStage<Integer> rejoinQueues(LockRequest request);
 
 	/**
-	 * Remove a key regardless of its owner, and announce that as a release.
-	 * @return whether the key existed
+	 * Remove a key if it belongs to one of the owners, and announce that as a release.
+	 * @param owners as {@link #inspect} has reported them, on any master
+	 * @return whether the key was removed
 	 */
-	CompletionStage<Boolean> breakLock(String key);
+	CompletionStage<Boolean> breakLock(String key, List<String> owners);
 
 	/**
 	 * Allow a new master to vote, unless its state has changed since it replied.
@@ -170,7 +171,8 @@ public interface LockNode {
 	 * Keep this master from voting until all leases that it may have lost have expired,
 	 * because its wall clock was set.
 	 * @param step by how much the clock was set, negative if it was set back
-	 * @return whether the quarantine begins
+	 * @return whether the quarantine begins; the stages of grants that the master has
+	 * executed before complete earlier, or not at all
 	 */
 	CompletionStage<Boolean> quarantine(Duration step);
 

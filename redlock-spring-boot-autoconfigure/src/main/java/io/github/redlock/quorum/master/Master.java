@@ -197,8 +197,8 @@ public final class Master implements MasterChannel.Listener {
 		this.pendingReleases.add(withClockMargin(request).withTicket(0));
 	}
 
-	public void breakLock(String key, Consumer<@Nullable Boolean> callback) {
-		sendUrgent(() -> this.node.breakLock(key), callback);
+	public void breakLock(String key, List<String> owners, Consumer<@Nullable Boolean> callback) {
+		sendUrgent(() -> this.node.breakLock(key, owners), callback);
 	}
 
 	/**

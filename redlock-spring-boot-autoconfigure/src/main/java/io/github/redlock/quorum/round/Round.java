@@ -68,9 +68,6 @@ public final class Round {
 	private Consumer<Master> onLateRefusal = (master) -> {
 	};
 
-	/** Completes once the masters may receive a release. */
-	private CompletableFuture<?> releasable = Futures.done();
-
 	/** Whether further replies can change the verdict. */
 	private boolean voting = true;
 
@@ -214,14 +211,7 @@ public final class Round {
 	 * @return a future of whether a majority confirmed, which never fails
 	 */
 	public CompletableFuture<Boolean> release() {
-		return this.releasable.thenCompose((ready) -> release(false).decided()).thenApply(QuorumCall::isAgreed);
-	}
-
-	/**
-	 * Hold back the release of the lock until another request has ended.
-	 */
-	public void deferReleaseUntil(CompletableFuture<?> request) {
-		this.releasable = CompletableFuture.allOf(this.releasable, request).exceptionally((failure) -> null);
+		return release(false).decided().thenApply(QuorumCall::isAgreed);
 	}
 
 	private QuorumCall release(boolean stayQueued) {
