@@ -231,11 +231,14 @@ public final class QuorumLocks implements AutoCloseable {
 	private CompletableFuture<Integer> breakLock(String key, Map<Master, String> found) {
 		List<String> owners = List.copyOf(found.values());
 		this.context.loseLeaseOn(key, owners);
-		return new QuorumCall(this.quorum,
-				(master, answer) -> master.breakLock(key, owners,
-						(removed) -> answer.accept(removed != null && (removed || found.containsKey(master)))))
-			.allAnswered()
-			.thenApply(QuorumCall::yes);
+		// a master counts even if the holder's own release has removed the lock first
+		QuorumCall call = new QuorumCall(this.quorum, (master, answer) -> master.breakLock(key, owners,
+				(removed) -> answer.accept(removed != null && (removed || found.containsKey(master)))));
+		return call.allAnswered().thenApply((answered) -> {
+			// the round of an owner may have been won only now
+			this.context.loseLeaseOn(key, owners);
+			return answered.yes();
+		});
 	}
 
 	// begins after the releases that have been requested

@@ -45,7 +45,7 @@ enum LockScript {
 	/** Returns the locks among a bounded number of keys. */
 	SCAN(RedisCommands.EVAL_LIST),
 
-	/** Removes a lock, regardless of its owner. */
+	/** Removes a lock, if it belongs to one of the given owners. */
 	BREAK(count()),
 
 	/** Admits a new master of a new installation, so that it votes. */

@@ -96,6 +96,8 @@ final class RedissonLockNode implements LockNode {
 
 	private final Subscriptions subscriptions;
 
+	private final ReplyOrder replyOrder = new ReplyOrder();
+
 	/**
 	 * The call to which a thread is adding operations. A thread-local variable would be
 	 * slower.
@@ -263,10 +265,8 @@ final class RedissonLockNode implements LockNode {
 
 	@Override
 	public CompletionStage<Boolean> quarantine(Duration step) {
-		CompletionStage<Boolean> begun = evaluate(LockScript.CLOCK_SET, this.membership, Long.toString(step.toMillis()),
-				this.quarantine, this.runField, Long.toString(this.agreedTime.getAsLong()));
-		// earlier grants of a group still await their WAIT, which precedes this ping
-		return this.connection.isGroup() ? begun.thenCompose((answer) -> ping().thenApply((pong) -> answer)) : begun;
+		return evaluate(LockScript.CLOCK_SET, this.membership, Long.toString(step.toMillis()), this.quarantine,
+				this.runField, Long.toString(this.agreedTime.getAsLong()));
 	}
 
 	@Override
@@ -356,21 +356,24 @@ final class RedissonLockNode implements LockNode {
 	// acknowledgements prove nothing: a hung primary may read them when its replicas
 	// already follow another one.
 	private void executed(ScriptCall call, List<String> lines, LockScript.Sender sender) {
-		String server = this.connection.isGroup() ? this.connection.server() : "";
-		if (!this.connection.isGroup() || !call.containsVote(lines)) {
-			answered(call, ScriptCall.Answer.of(lines, true, server));
+		if (!this.connection.isGroup()) {
+			answered(call, ScriptCall.Answer.of(lines, true, ""));
 			return;
 		}
-		sender.send(RedisCommands.WAIT, "1", this.replicaTimeout)
-			.thenApply((replicas) -> ScriptCall.Answer.of(lines, replicas > 0, server))
-			.whenComplete((answer, failure) -> {
-				if (failure == null) {
-					answered(call, answer);
-				}
-				else {
-					call.fail(failed(failure));
-				}
-			});
+		String server = this.connection.server();
+		CompletionStage<Boolean> followed = call.containsVote(lines)
+				? sender.send(RedisCommands.WAIT, "1", this.replicaTimeout).thenApply((replicas) -> replicas > 0)
+				: CompletableFuture.completedStage(true);
+		this.replyOrder.deliver(sender,
+				followed.thenApply((replicated) -> ScriptCall.Answer.of(lines, replicated, server)),
+				(answer, failure) -> {
+					if (failure == null) {
+						answered(call, answer);
+					}
+					else {
+						call.fail(failed(failure));
+					}
+				});
 	}
 
 	private void answered(ScriptCall call, ScriptCall.Answer answer) {
@@ -386,10 +389,18 @@ final class RedissonLockNode implements LockNode {
 
 	private <R> CompletionStage<R> evaluate(LockScript script, List<String> scriptKeys, String... arguments) {
 		Supplier<CompletionStage<R>> command = () -> exchange(
-				(sender) -> script.<R>evaluate(sender, scriptKeys, List.of(arguments)))
+				(sender) -> script.<R>evaluate(sender, scriptKeys, List.of(arguments))
+					.thenCompose((reply) -> inOrder(sender, reply)))
 			.exceptionallyCompose((failure) -> CompletableFuture.failedStage(failed(failure)));
 		ScriptCall call = this.openCall;
 		return (call != null && call.isComposedByCurrentThread()) ? call.thenSend(command) : command.get();
+	}
+
+	private <R> CompletionStage<R> inOrder(LockScript.Sender sender, R reply) {
+		CompletableFuture<R> delivered = new CompletableFuture<>();
+		this.replyOrder.deliver(sender, CompletableFuture.completedStage(reply),
+				(same, failure) -> delivered.complete(same));
+		return delivered;
 	}
 
 	private <R> CompletionStage<R> exchange(Function<LockScript.Sender, CompletionStage<R>> commands) {

@@ -260,6 +260,21 @@ class QueueTests implements InvocationHandler, Clocks {
 	}
 
 	@Test
+	void leaseIsLostIfItsRoundIsWonWhileThisProcessBreaksIt() {
+		this.granting = true;
+		QuorumLocks locks = locks(Runnable::run);
+		CompletableFuture<Void> granted = new CompletableFuture<>();
+		this.answered = granted;
+		CompletableFuture<Lease> lease = acquire(locks);
+		this.answered = CompletableFuture.completedFuture(null);
+		this.released = new CompletableFuture<>();
+		locks.breakLock("a");
+		granted.complete(null);
+		this.released.complete(true);
+		assertThat(lease.join().isLost()).isTrue();
+	}
+
+	@Test
 	void reportsALossThatOnlyTheWallClockShows() {
 		this.granting = true;
 		Lease lease = acquire(locks(Runnable::run)).join();
@@ -616,9 +631,9 @@ class QueueTests implements InvocationHandler, Clocks {
 			case "inspect" -> this.answered
 				.thenApply((now) -> new TimedReply(new Busy(null, 0, this.lastOwner, QueueState.NONE, null, false),
 						this.nanos / 1000));
-			case "release" -> this.released;
+			case "release", "breakLock" -> this.released;
 			case "rejoinQueues" -> this.released.thenApply((held) -> 0);
-			case "ping", "breakLock", "confirm", "extend" -> CompletableFuture.completedStage(true);
+			case "ping", "confirm", "extend" -> CompletableFuture.completedStage(true);
 			case "subscribe" -> subscribe(arguments);
 			default -> throw new UnsupportedOperationException(method.getName());
 		};

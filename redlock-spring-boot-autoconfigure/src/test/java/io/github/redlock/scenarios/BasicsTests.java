@@ -170,6 +170,17 @@ class BasicsTests extends TwoInstances {
 	}
 
 	@Test
+	void breakRemovesTheOwnersThatMostMastersNameAndSparesAContender() {
+		List<String> owners = Stream.of("a", "a", "b", "b", "c").map((digit) -> digit.repeat(32)).toList();
+		for (int i = 0; i < 5; i++) {
+			probe(i).command("HSET", stored(this.key), owners.get(i), "10000 instance");
+		}
+		assertThat(this.one.breakLock(this.key)).isEqualTo(4);
+		assertThat(probes()).extracting((master) -> master.command("DEL", stored(this.key)))
+			.containsExactly(":0", ":0", ":0", ":0", ":1");
+	}
+
+	@Test
 	void breakRemovesForeignHoldersOfAnyKind() {
 		probe(0).command("SET", stored(this.key), "plain");
 		for (int i = 1; i < 5; i++) {

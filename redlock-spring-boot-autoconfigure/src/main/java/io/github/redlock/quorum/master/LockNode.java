@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The non-blocking interface to one master. Each operation is atomic on the master, and
  * can safely be repeated. Operations of one process usually reach the master in the order
- * of the calls, but safety must not depend on that.
+ * of the calls, but safety must not depend on that. Their stages succeed in the order in
+ * which the master has executed them.
  * <p>
  * No method blocks or throws. If an operation fails, its stage fails, with an
  * {@link ErrorReplyException} if the master returned an error. If the answer is lost, the
@@ -171,8 +172,7 @@ public interface LockNode {
 	 * Keep this master from voting until all leases that it may have lost have expired,
 	 * because its wall clock was set.
 	 * @param step by how much the clock was set, negative if it was set back
-	 * @return whether the quarantine begins; the stages of grants that the master has
-	 * executed before complete earlier, or not at all
+	 * @return whether the quarantine begins
 	 */
 	CompletionStage<Boolean> quarantine(Duration step);
 

@@ -18,7 +18,6 @@ package io.github.redlock.quorum.round;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -80,22 +79,11 @@ public final class Inspection {
 	}
 
 	/**
-	 * Find the holder of a key that most masters name, even without a quorum.
-	 * @return a future of its owner and of all foreign ones, by the masters that name
-	 * them; it never fails
+	 * Find the {@link Replies#likelyHolders() likely holders} of a key, even without a
+	 * quorum. The future never fails.
 	 */
 	public CompletableFuture<Map<Master, String>> owners(String key) {
-		return askAll((master, callback) -> master.inspect(List.of(key), callback)).thenApply((replies) -> {
-			Busy holder = replies.holderOnAtLeast(1);
-			Map<Master, String> owners = new HashMap<>();
-			for (Master master : this.quorum.masters()) {
-				if (holder != null && replies.of(master) instanceof Busy busy
-						&& (busy.isForeign() || busy.owner().equals(holder.owner()))) {
-					owners.put(master, busy.owner());
-				}
-			}
-			return owners;
-		});
+		return askAll((master, callback) -> master.inspect(List.of(key), callback)).thenApply(Replies::likelyHolders);
 	}
 
 	/**

@@ -182,8 +182,24 @@ public final class Replies {
 	 * Return the largest number of masters on which one other owner holds the lock.
 	 */
 	private int heldByOneOwner() {
-		return (int) max((reply) -> (reply instanceof Busy busy)
-				? count((other) -> other instanceof Busy same && same.owner().equals(busy.owner())) : 0);
+		return (int) max((reply) -> (reply instanceof Busy busy) ? heldBy(busy.owner()) : 0);
+	}
+
+	private int heldBy(String owner) {
+		return count((reply) -> reply instanceof Busy busy && busy.owner().equals(owner));
+	}
+
+	/**
+	 * Return the owners that most masters name, and all foreign ones, by these masters.
+	 */
+	Map<Master, String> likelyHolders() {
+		Map<Master, String> owners = new LinkedHashMap<>();
+		for (Master master : this.quorum.masters()) {
+			if (of(master) instanceof Busy busy && (busy.isForeign() || heldBy(busy.owner()) == heldByOneOwner())) {
+				owners.put(master, busy.owner());
+			}
+		}
+		return owners;
 	}
 
 	/**
