@@ -35,7 +35,6 @@ import org.redisson.client.RedisConnection;
 import org.redisson.client.RedisConnectionException;
 import org.redisson.client.WriteRedisConnectionException;
 import org.redisson.client.codec.ByteArrayCodec;
-import org.redisson.client.codec.StringCodec;
 import org.redisson.client.handler.CommandDecoder;
 import org.redisson.client.handler.CommandsQueue;
 import org.redisson.client.handler.ErrorsLoggingHandler;
@@ -268,8 +267,7 @@ final class MasterClient implements LockScript.Sender {
 	 * @param connection the connection
 	 */
 	static void ping(Channel connection) {
-		connection.writeAndFlush(new CommandData<>(new CompletableFuture<String>(), StringCodec.INSTANCE,
-				RedisCommands.PING, new Object[0]));
+		send(connection, RedisCommands.PING);
 	}
 
 	/**

@@ -142,9 +142,11 @@ final class Claim {
 
 	private boolean needsRelease(boolean stayQueued) {
 		AcquireReply reply = reply();
-		boolean refused = reply != null && reply.isRefusal() && this.lastRepair == null;
+		if (reply == null || !reply.isRefusal() || this.lastRepair != null) {
+			return true;
+		}
 		// no request piles up for a suspended master: the place in its queue expires
-		return !refused || (!stayQueued && !this.master.isSuspended());
+		return !stayQueued && !this.master.isSuspended();
 	}
 
 	private void released(@Nullable Boolean held) {
