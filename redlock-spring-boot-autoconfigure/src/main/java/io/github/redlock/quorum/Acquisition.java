@@ -118,6 +118,10 @@ final class Acquisition implements CallerQueues.Caller {
 		return this.keys;
 	}
 
+	@Nullable Round round() {
+		return this.round;
+	}
+
 	@Nullable Round lossToReport() {
 		return this.lossToReport;
 	}
@@ -196,10 +200,9 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	private void limiterTimedOut() {
-		Round last = this.round;
 		// a reservation or a split vote must not make a free lock look busy
-		if (last != null && (last.foundLockTaken() || !last.verdict().join().isContended())) {
-			giveUp(last);
+		if (this.round != null && (this.round.foundLockTaken() || !this.round.verdict().join().isContended())) {
+			giveUp(this.round);
 		}
 		else {
 			fail(LockFailures.notAsked(this.keys, elapsed(), this.quorum.limiter().waiting()));

@@ -73,16 +73,22 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 	}
 
 	/**
-	 * End the lease of this process on a key, if it belongs to one of the owners.
+	 * End the round or the lease of this process on a key, if it belongs to one of the
+	 * owners whose locks are about to be removed.
 	 */
-	void loseLeaseOn(String key, List<String> owners) {
-		this.callers.first(key).ifPresent((caller) -> leaseOf(caller).forEach((lease) -> {
-			if (owners.contains(lease.grant().round().request().owner())) {
-				lease.lose();
-				// if it has just been closed, it must not pass the lock on
-				caller.leaveLocalQueues();
+	void revoke(String key, List<String> owners) {
+		this.callers.first(key).ifPresent((caller) -> {
+			Round round = caller.round();
+			if (round != null && owners.contains(round.request().owner())) {
+				round.loseIfUndecided();
 			}
-		}));
+			leaseOf(caller).filter((lease) -> owners.contains(lease.grant().round().request().owner()))
+				.forEach((lease) -> {
+					lease.lose();
+					// if it has just been closed, it must not pass the lock on
+					caller.leaveLocalQueues();
+				});
+		});
 	}
 
 	private static Stream<HeldLease> leaseOf(Acquisition caller) {

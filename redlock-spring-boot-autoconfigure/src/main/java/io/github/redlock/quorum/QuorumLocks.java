@@ -230,15 +230,11 @@ public final class QuorumLocks implements AutoCloseable {
 	// the request names the owners, since a release and the next holder may overtake it
 	private CompletableFuture<Integer> breakLock(String key, Map<Master, String> found) {
 		List<String> owners = List.copyOf(found.values());
-		this.context.loseLeaseOn(key, owners);
+		this.context.revoke(key, owners);
 		// a master counts even if the holder's own release has removed the lock first
 		QuorumCall call = new QuorumCall(this.quorum, (master, answer) -> master.breakLock(key, owners,
 				(removed) -> answer.accept(removed != null && (removed || found.containsKey(master)))));
-		return call.allAnswered().thenApply((answered) -> {
-			// the round of an owner may have been won only now
-			this.context.loseLeaseOn(key, owners);
-			return answered.yes();
-		});
+		return call.allAnswered().thenApply(QuorumCall::yes);
 	}
 
 	// begins after the releases that have been requested

@@ -70,6 +70,9 @@ enum PlantedBug {
 	/** A release removes the lock of any owner. */
 	RELEASE_WITHOUT_OWNER_CHECK("S5"),
 
+	/** A late request to break a lock removes that of the next holder. */
+	BREAK_WITHOUT_OWNER_CHECK("S1", Setting.BROKEN_LOCKS),
+
 	/** Losses are not reported. */
 	LOSS_NOT_REPORTED("S7"),
 

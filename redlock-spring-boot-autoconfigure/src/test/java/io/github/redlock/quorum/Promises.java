@@ -85,6 +85,9 @@ final class Promises {
 
 	private final Set<Round> rounds = new HashSet<>();
 
+	/** The owners whose locks an operator breaks, and through which process. */
+	private final Map<String, Set<SimulatedClient>> broken = new HashMap<>();
+
 	/** How often the masters have granted a lock to each process. */
 	private final Map<String, Integer> shares = new HashMap<>();
 
@@ -246,7 +249,7 @@ final class Promises {
 		int valid = 0;
 		for (Map.Entry<HeldLease, Work> entry : this.open.entrySet()) {
 			HeldLease lease = entry.getKey();
-			boolean counts = lease.keys().contains(key) && !entry.getValue().client.mayMisjudge(lease);
+			boolean counts = lease.keys().contains(key) && !mayOverlap(entry.getValue().client, lease);
 			valid += (counts && lease.isValid()) ? 1 : 0;
 		}
 		if (valid > 1) {
@@ -268,11 +271,19 @@ final class Promises {
 		else if (this.ends.get(lease) == End.LOST || now - work.client.ageKnownAt(lease) <= NOTIFICATION_TIME) {
 			return;
 		}
-		if (!work.client.mayMisjudge(lease) && !isKept(lease, work.client.masters())) {
+		if (!mayOverlap(work.client, lease) && !isKept(lease, work.client.masters())) {
 			require(hasFastMasters(), "a majority can grant the lock of a "
 					+ (valid ? "valid lease" : "lease whose loss was not reported") + " to another owner (S1, S7)");
 		}
 		require(now - work.lastValid <= NOTIFICATION_TIME, "a loss was not reported (S7)");
+	}
+
+	private boolean mayOverlap(SimulatedClient client, HeldLease lease) {
+		return client.mayMisjudge(lease) || this.broken.containsKey(owner(lease));
+	}
+
+	private static String owner(HeldLease lease) {
+		return lease.grant().round().request().owner();
 	}
 
 	private static boolean isKept(HeldLease lease, List<SimulatedMaster> masters) {
@@ -366,6 +377,21 @@ final class Promises {
 		this.abandoned.putIfAbsent(owner, new Abandoned(client, client.trueTime()));
 	}
 
+	void breaks(SimulatedClient client, List<String> owners) {
+		owners.forEach((owner) -> this.broken.computeIfAbsent(owner, (absent) -> new HashSet<>()).add(client));
+	}
+
+	/**
+	 * Require that a process no longer trusts the locks that it has broken itself.
+	 * @param client a process that has just completed a break
+	 */
+	void hasBroken(SimulatedClient client) {
+		this.open.forEach((lease, work) -> require(
+				work.client != client || !lease.isValid()
+						|| !this.broken.getOrDefault(owner(lease), Set.of()).contains(client),
+				"a process trusts a lock that it has broken itself (S7)"));
+	}
+
 	void granted(SimulatedClient client, HeldLease lease) {
 		this.leases++;
 		LockRequest request = lease.grant().round().request();
@@ -380,7 +406,7 @@ final class Promises {
 		for (String key : lease.keys()) {
 			NavigableSet<Long> earlier = this.tokens.computeIfAbsent(key, (absent) -> new TreeSet<>());
 			long greatest = earlier.isEmpty() ? 0 : earlier.last();
-			require(hasFastMasters() || misjudged || lease.token() > greatest,
+			require(hasFastMasters() || mayOverlap(client, lease) || lease.token() > greatest,
 					"the token " + lease.token() + " on '" + key + "' follows " + greatest + " (S3)");
 			require(earlier.add(lease.token()),
 					"the token " + lease.token() + " on '" + key + "' was issued twice (S3)");

@@ -260,18 +260,18 @@ class QueueTests implements InvocationHandler, Clocks {
 	}
 
 	@Test
-	void leaseIsLostIfItsRoundIsWonWhileThisProcessBreaksIt() {
+	void callerAsksAgainIfThisProcessBreaksTheLockOfItsUndecidedRound() {
 		this.granting = true;
 		QuorumLocks locks = locks(Runnable::run);
 		CompletableFuture<Void> granted = new CompletableFuture<>();
 		this.answered = granted;
 		CompletableFuture<Lease> lease = acquire(locks);
 		this.answered = CompletableFuture.completedFuture(null);
-		this.released = new CompletableFuture<>();
-		locks.breakLock("a");
+		String broken = this.lastOwner;
+		assertThat(locks.breakLock("a")).isCompleted();
 		granted.complete(null);
-		this.released.complete(true);
-		assertThat(lease.join().isLost()).isTrue();
+		assertThat(this.lastOwner).isNotEqualTo(broken);
+		assertThat(lease.join().isValid()).isTrue();
 	}
 
 	@Test

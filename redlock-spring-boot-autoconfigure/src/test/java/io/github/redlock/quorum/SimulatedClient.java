@@ -472,6 +472,27 @@ final class SimulatedClient implements Clocks, Timer {
 	}
 
 	/**
+	 * Break a lock from time to time.
+	 */
+	void breakLocks() {
+		this.running++;
+		after(this.world.between(0, 600 * MILLIS), () -> {
+			String key = this.simulation.habits().anyKey().get(0);
+			this.locks.breakLock(key).thenRun(() -> {
+				this.running--;
+				promises().hasBroken(this);
+				if (this.simulation.isRunning()) {
+					breakLocks();
+				}
+			});
+		});
+	}
+
+	void breaks(List<String> owners) {
+		promises().breaks(this, owners);
+	}
+
+	/**
 	 * Acquire a lock, which must succeed since all masters are healthy.
 	 */
 	void proveProgress() {

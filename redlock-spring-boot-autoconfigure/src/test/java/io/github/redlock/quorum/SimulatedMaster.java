@@ -562,6 +562,11 @@ final class SimulatedMaster {
 		});
 	}
 
+	boolean breakLock(String key, List<String> owners) {
+		boolean anyOwner = (this.bug == PlantedBug.BREAK_WITHOUT_OWNER_CHECK);
+		return this.table.breakLock(key, anyOwner ? Collections.singletonList(holder(key)) : owners);
+	}
+
 	int rejoinQueues(LockRequest request) {
 		int ahead = this.table.rejoinQueues(request);
 		if (this.table.waiting(request.keys().get(0)).contains(request.process())) {

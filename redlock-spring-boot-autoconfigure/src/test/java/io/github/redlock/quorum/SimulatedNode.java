@@ -215,7 +215,8 @@ final class SimulatedNode implements LockNode {
 
 	@Override
 	public CompletionStage<Boolean> breakLock(String key, List<String> owners) {
-		throw new UnsupportedOperationException("nobody breaks locks here");
+		this.client.breaks(owners);
+		return send(() -> this.master.breakLock(key, owners));
 	}
 
 	@Override

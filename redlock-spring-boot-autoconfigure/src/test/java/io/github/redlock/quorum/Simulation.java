@@ -170,6 +170,9 @@ final class Simulation {
 			this.faults.disturbOnly(this.clients.get(0));
 			new ForeignContender(this.world, this, this.masters).work();
 		}
+		if (this.setting == Setting.BROKEN_LOCKS) {
+			this.clients.forEach(SimulatedClient::breakLocks);
+		}
 		long end = this.world.now() + busyTime();
 		this.world.runUntil(end, this.promises::check);
 		this.running = false;
@@ -250,6 +253,9 @@ final class Simulation {
 
 		/** Every other process lists one additional master. */
 		TWO_LISTS,
+
+		/** An operator breaks locks, whether or not their holders are working. */
+		BROKEN_LOCKS,
 
 		/** Many callers always contend for one key, and hold it briefly. */
 		CROWDED,

@@ -142,6 +142,11 @@ class SimulationTests {
 		run(Setting.TWO_LISTS);
 	}
 
+	@Test
+	void breakingALockAffectsOnlyItsHolder() {
+		run(Setting.BROKEN_LOCKS);
+	}
+
 	@ParameterizedTest
 	@EnumSource(mode = Mode.EXCLUDE, names = { "TOKEN_WITHOUT_HOLDER_CHECK", "TOKEN_WITHOUT_BOUND" })
 	void findsThePlantedBug(PlantedBug bug) {

@@ -207,6 +207,13 @@ public final class Round {
 	}
 
 	/**
+	 * The same for a caller that keeps waiting, and retries as after a split vote.
+	 */
+	public void loseIfUndecided() {
+		decide(Verdict.SPLIT);
+	}
+
+	/**
 	 * Release the lock on all masters that may hold it, and leave their queues.
 	 * @return a future of whether a majority confirmed, which never fails
 	 */
