@@ -353,18 +353,14 @@ final class HeldLease implements Lease {
 	}
 
 	/**
-	 * End this lease because the application is shutting down. If a caller has received
-	 * it, the masters keep the lock until it expires, since the caller may still be
-	 * working. Otherwise, the lock is released immediately.
+	 * Release this lease unless a caller has received it, because the application is
+	 * shutting down. If it is lost from now on, its lock expires on the masters.
 	 */
-	void shutDown() {
+	void beginShutdown() {
 		synchronized (this) {
 			this.shutDown = true;
 		}
-		if (this.delivered) {
-			lose();
-		}
-		else {
+		if (!this.delivered) {
 			discard();
 		}
 	}

@@ -96,16 +96,18 @@ final class LeaseNotifier {
 	void begun(HeldLease lease) {
 		this.held.add(lease);
 		if (this.shutDown) {
-			lease.shutDown();
+			lease.beginShutdown();
 		}
 	}
 
 	/**
-	 * End all leases, including those that begin later.
+	 * Release the leases that no caller has received, including those that begin later.
+	 * @return the other leases
 	 */
-	void shutDown() {
+	List<HeldLease> stopDelivering() {
 		this.shutDown = true;
-		this.held.forEach(HeldLease::shutDown);
+		this.held.forEach(HeldLease::beginShutdown);
+		return this.held.stream().filter(HeldLease::isDelivered).toList();
 	}
 
 	/**

@@ -19,6 +19,8 @@ package io.github.redlock.quorum;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -58,6 +60,12 @@ public final class QuorumLocks implements AutoCloseable {
 
 	/** Limits how long the start of an application waits for new masters. */
 	private static final Duration ADMISSION_TIMEOUT = Duration.ofSeconds(3);
+
+	/**
+	 * Limits each step of a shutdown, which takes longer the more callers and releases
+	 * there are. A master that hangs only delays it by the node timeout.
+	 */
+	private static final Duration SHUTDOWN_STEP_TIMEOUT = Duration.ofSeconds(5);
 
 	private final Quorum quorum;
 
@@ -318,19 +326,25 @@ public final class QuorumLocks implements AutoCloseable {
 		this.closed = true;
 		// an interrupted thread would not wait, and the releases would be lost
 		boolean interrupted = Thread.interrupted();
-		await(afterReleases(() -> {
-			this.watch.close();
-			this.context.callers().all().toList().forEach(QuorumLocks::shutDown);
-		}));
-		awaitEnd(this.notifier.held().stream().filter(HeldLease::isDelivered).toList());
-		this.notifier.shutDown();
-		await(askAll(Master::drain));
+		awaitStep(afterReleases(this::stopAcquiring));
+		List<HeldLease> open = this.notifier.stopDelivering();
+		awaitEnd(open);
+		open.forEach(HeldLease::lose);
+		awaitStep(askAll(Master::drain));
 		// one of the last replies may have revealed a new master
-		await(askAll((master, answer) -> master.votingRight().quarantineIfScheduled(answer)));
+		awaitStep(askAll((master, answer) -> master.votingRight().quarantineIfScheduled(answer)));
 		afterReleases(() -> this.quorum.masters().forEach(Master::close));
 		if (interrupted) {
 			Thread.currentThread().interrupt();
 		}
+	}
+
+	private void stopAcquiring() {
+		this.watch.close();
+		List<Acquisition> callers = new ArrayList<>(this.context.callers().all().toList());
+		// otherwise, each caller would begin a round when the one before it leaves
+		Collections.reverse(callers);
+		callers.forEach(QuorumLocks::shutDown);
 	}
 
 	private CompletableFuture<Void> afterReleases(Runnable task) {
@@ -338,11 +352,12 @@ public final class QuorumLocks implements AutoCloseable {
 	}
 
 	private void awaitEnd(List<HeldLease> leases) {
-		await(CompletableFuture.allOf(leases.stream().map(HeldLease::ended).toArray(CompletableFuture[]::new)));
+		CompletableFuture<?>[] ends = leases.stream().map(HeldLease::ended).toArray(CompletableFuture[]::new);
+		Futures.awaitQuietly(CompletableFuture.allOf(ends), this.quorum.callTimeout());
 	}
 
-	private void await(CompletableFuture<?> future) {
-		Futures.awaitQuietly(future, this.quorum.callTimeout());
+	private void awaitStep(CompletableFuture<?> step) {
+		Futures.awaitQuietly(step, SHUTDOWN_STEP_TIMEOUT.plus(this.quorum.callTimeout()));
 	}
 
 }

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 import io.github.redlock.Lease;
 import io.github.redlock.LeaseLostException;
 import io.github.redlock.RedLockClient;
+import io.github.redlock.RedLockClient.LockSpec;
 import io.github.redlock.RedLockException;
 import io.github.redlock.test.EmbeddedRedLock;
 import io.github.redlock.test.RedisMasters;
@@ -54,6 +55,9 @@ class ShutdownTests {
 	private static final Executor THREADS = (task) -> new Thread(task).start();
 
 	private static final List<String> PATIENT = List.of("redlock.node-timeout=1s");
+
+	/** To end so many callers or leases takes far longer than the node timeout. */
+	private static final int MANY = 20_000;
 
 	private final RedisMasters masters;
 
@@ -111,6 +115,32 @@ class ShutdownTests {
 			assertThat(waiting(other, keys)).isZero();
 			assertThat(held.isValid()).isTrue();
 		}
+	}
+
+	@Test
+	void leavesTheQueueHoweverManyCallersWait() {
+		TestApplication application = new TestApplication(this.masters.nodes());
+		try (TestApplication other = new TestApplication(this.masters.nodes(), PATIENT);
+				Lease held = other.redLock().lock("crowded").acquire()) {
+			LockSpec lock = application.redLock().lock("crowded").waitFor(Duration.ofMinutes(1));
+			List<CompletableFuture<Lease>> callers = Stream.generate(lock::acquireAsync).limit(MANY).toList();
+			await().until(() -> application.locks().waiting().size() == MANY && waiting(other, "crowded") == 1);
+			application.close();
+			assertThat(waiting(other, "crowded")).isZero();
+			callers.forEach(ShutdownTests::assertEnded);
+			assertThat(held.isValid()).isTrue();
+		}
+	}
+
+	@Test
+	void releasesHoweverManyLeasesWereJustClosed() {
+		TestApplication application = new TestApplication(this.masters.nodes());
+		List<CompletableFuture<Lease>> leases = IntStream.range(0, MANY)
+			.mapToObj((i) -> application.redLock().lock("many:" + i).waitFor(Duration.ofMinutes(1)).acquireAsync())
+			.toList();
+		leases.stream().map(CompletableFuture::join).toList().forEach(Lease::closeAsync);
+		application.close();
+		assertThat(holders("many:" + (MANY - 1))).isLessThan(2);
 	}
 
 	private static int waiting(TestApplication application, String... keys) {

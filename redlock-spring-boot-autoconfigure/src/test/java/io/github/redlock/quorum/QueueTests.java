@@ -20,8 +20,10 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -29,6 +31,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.github.redlock.Lease;
@@ -97,6 +100,9 @@ class QueueTests implements InvocationHandler, Clocks {
 	};
 
 	private Runnable atNextCancellation = () -> {
+	};
+
+	private Runnable atEachRelease = () -> {
 	};
 
 	/** Later than zero microseconds, which stand for an unknown time. */
@@ -272,6 +278,25 @@ class QueueTests implements InvocationHandler, Clocks {
 		granted.complete(null);
 		assertThat(this.lastOwner).isNotEqualTo(broken);
 		assertThat(lease.join().isValid()).isTrue();
+	}
+
+	@Test
+	void shutdownWithdrawsUndeliveredLeasesBeforeItWaitsForTheOthers() {
+		this.granting = true;
+		Queue<Runnable> callbacks = new ArrayDeque<>();
+		QuorumLocks locks = locks(callbacks::add);
+		List<CompletableFuture<Lease>> callers = IntStream.range(0, 40)
+			.mapToObj((key) -> locks.acquireAsync(List.of("key-" + key), new LockOptions(LEASE, WAIT)))
+			.toList();
+		IntStream.range(0, 20).forEach((delivered) -> callbacks.remove().run());
+		List<Lease> open = callers.subList(0, 20).stream().map(CompletableFuture::join).toList();
+		List<Boolean> validAtReleases = new ArrayList<>();
+		this.atEachRelease = () -> validAtReleases.add(open.stream().allMatch(Lease::isValid));
+		locks.close();
+		callbacks.forEach(Runnable::run);
+		assertThat(validAtReleases).hasSize(20).containsOnly(true);
+		assertThat(open).allMatch(Lease::isLost);
+		assertThat(callers.subList(20, 40)).allMatch(CompletableFuture::isCompletedExceptionally);
 	}
 
 	@Test
@@ -631,7 +656,11 @@ class QueueTests implements InvocationHandler, Clocks {
 			case "inspect" -> this.answered
 				.thenApply((now) -> new TimedReply(new Busy(null, 0, this.lastOwner, QueueState.NONE, null, false),
 						this.nanos / 1000));
-			case "release", "breakLock" -> this.released;
+			case "release" -> {
+				this.atEachRelease.run();
+				yield this.released;
+			}
+			case "breakLock" -> this.released;
 			case "rejoinQueues" -> this.released.thenApply((held) -> 0);
 			case "ping", "confirm", "extend" -> CompletableFuture.completedStage(true);
 			case "subscribe" -> subscribe(arguments);
