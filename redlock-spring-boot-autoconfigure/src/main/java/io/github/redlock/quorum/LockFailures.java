@@ -19,7 +19,6 @@ package io.github.redlock.quorum;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.StringJoiner;
 
 import io.github.redlock.Lease;
 import io.github.redlock.LeaseLostException;
@@ -62,8 +61,8 @@ final class LockFailures {
 			return new LockBusyException(message, keys, holder.instance(), holder.remaining(), holder.queue().others());
 		}
 		return new LockBusyException(
-				"The lock on " + keys + " is still held or reserved elsewhere " + tried
-						+ describe(lost.replies().answers("granted")),
+				"The lock on " + keys + " is still held or reserved elsewhere " + tried + " "
+						+ lost.replies().describe("granted"),
 				keys, null, null, (int) lost.replies().max((reply) -> reply.queue().others()));
 	}
 
@@ -78,14 +77,8 @@ final class LockFailures {
 					+ " ms, so there is no fencing token for the lock on " + keys;
 			default -> "No quorum for the lock on " + keys + ": " + required + " masters must grant it";
 		};
-		Map<String, String> answers = lost.replies().answers("granted");
-		return new QuorumUnavailableException(reason + "; gave up " + tried + describe(answers), keys, answers);
-	}
-
-	private static String describe(Map<String, String> answers) {
-		StringJoiner text = new StringJoiner("; ", " (", ")");
-		answers.forEach((master, answer) -> text.add(master + ": " + answer));
-		return text.toString();
+		return new QuorumUnavailableException(reason + "; gave up " + tried + " " + lost.replies().describe("granted"),
+				keys, lost.replies().answers("granted"));
 	}
 
 	/**
@@ -122,6 +115,13 @@ final class LockFailures {
 				"The lock on %s could not be renewed: too few of %d masters confirmed it, %d are required; it remains valid for %d ms"
 					.formatted(lease.keys(), quorum.size(), quorum.majority(), lease.remaining().toMillis()),
 				lease.keys(), Map.of());
+	}
+
+	static QuorumUnavailableException notBroken(String key, Quorum quorum) {
+		return new QuorumUnavailableException(
+				"The lock on [%s] may still exist: too few of %d masters confirmed its removal, %d are required"
+					.formatted(key, quorum.size(), quorum.majority()),
+				List.of(key), Map.of());
 	}
 
 	static LeaseLostException released(List<String> keys) {

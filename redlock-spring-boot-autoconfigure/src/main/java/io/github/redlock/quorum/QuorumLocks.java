@@ -226,9 +226,11 @@ public final class QuorumLocks implements AutoCloseable {
 	 * another caller may hold the lock as well. Use this only if you know that the holder
 	 * has stopped working.
 	 * @param key the key, without the prefix
-	 * @return a future of the number of masters that had the lock
+	 * @return a future of the number of masters that had the lock. It fails with a
+	 * {@link QuorumUnavailableException} if too few masters answer.
 	 */
 	public CompletableFuture<Integer> breakLock(String key) {
+		// like a release, it overtakes the callers that may be piling up for this lock
 		return Futures.continuedOn(
 				this.loop
 					.submitRelease(() -> this.inspection.owners(key).thenCompose((found) -> breakLock(key, found))),
@@ -241,8 +243,13 @@ public final class QuorumLocks implements AutoCloseable {
 		this.context.revoke(key, owners);
 		// a master counts even if the holder's own release has removed the lock first
 		QuorumCall call = new QuorumCall(this.quorum, (master, answer) -> master.breakLock(key, owners,
-				(removed) -> answer.accept(removed != null && (removed || found.containsKey(master)))));
-		return call.allAnswered().thenApply(QuorumCall::yes);
+				(removed) -> answer.accept((removed != null) ? removed || found.containsKey(master) : null)));
+		return call.allAnswered().thenApply((answered) -> {
+			if (!answered.hasMajorityAnswered()) {
+				throw LockFailures.notBroken(key, this.quorum);
+			}
+			return answered.yes();
+		});
 	}
 
 	// begins after the releases that have been requested

@@ -28,10 +28,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 import io.github.redlock.LockBusyException;
+import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.quorum.Simulation.Setting;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.round.QuorumSettings;
 import io.github.redlock.quorum.round.Round;
+import io.github.redlock.quorum.time.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -384,8 +386,11 @@ final class Promises {
 	/**
 	 * Require that a process no longer trusts the locks that it has broken itself.
 	 * @param client a process that has just completed a break
+	 * @param failure why it has failed, or {@code null}
 	 */
-	void hasBroken(SimulatedClient client) {
+	void hasBroken(SimulatedClient client, @Nullable Throwable failure) {
+		require(failure == null || Futures.unwrap(failure) instanceof QuorumUnavailableException,
+				"a break has failed: " + failure);
 		this.open.forEach((lease, work) -> require(
 				work.client != client || !lease.isValid()
 						|| !this.broken.getOrDefault(owner(lease), Set.of()).contains(client),

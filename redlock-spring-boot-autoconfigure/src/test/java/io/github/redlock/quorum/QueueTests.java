@@ -281,6 +281,15 @@ class QueueTests implements InvocationHandler, Clocks {
 	}
 
 	@Test
+	void breakFailsIfItsRemovalIsNotConfirmed() {
+		this.released = CompletableFuture.failedFuture(new IllegalStateException("Connection reset"));
+		assertThat(locks(Runnable::run).breakLock("a")).failsWithin(Duration.ZERO)
+			.withThrowableThat()
+			.withCauseInstanceOf(QuorumUnavailableException.class)
+			.withMessageContaining("may still exist");
+	}
+
+	@Test
 	void shutdownWithdrawsUndeliveredLeasesBeforeItWaitsForTheOthers() {
 		this.granting = true;
 		Queue<Runnable> callbacks = new ArrayDeque<>();

@@ -478,9 +478,9 @@ final class SimulatedClient implements Clocks, Timer {
 		this.running++;
 		after(this.world.between(0, 600 * MILLIS), () -> {
 			String key = this.simulation.habits().anyKey().get(0);
-			this.locks.breakLock(key).thenRun(() -> {
+			this.locks.breakLock(key).whenComplete((masters, failure) -> {
 				this.running--;
-				promises().hasBroken(this);
+				promises().hasBroken(this, failure);
 				if (this.simulation.isRunning()) {
 					breakLocks();
 				}

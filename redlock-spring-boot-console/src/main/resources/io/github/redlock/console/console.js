@@ -67,7 +67,9 @@ async function breakLock(key) {
   const token = document.cookie.match(/(?:^|; )XSRF-TOKEN=([^;]*)/);
   const headers = token ? { 'X-XSRF-TOKEN': decodeURIComponent(token[1]) } : {};
   const response = await fetch(`${body.dataset.locks}?key=${encodeURIComponent(key)}`, { method: 'DELETE', headers });
-  if (!response.ok) {
+  if (response.status === 503) {
+    alert('Too few masters answer: the lock may still exist.');
+  } else if (!response.ok) {
     alert(`The lock was not broken: HTTP ${response.status}`);
   } else if ((await response.json()).masters === 0) {
     alert('No master had the lock: it has ended.');

@@ -22,6 +22,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
@@ -79,9 +80,14 @@ class RedLockConsoleTests {
 	}
 
 	private HttpResponse<String> get(String path) throws IOException, InterruptedException {
+		return send("GET", path);
+	}
+
+	private HttpResponse<String> send(String method, String path) throws IOException, InterruptedException {
 		URI uri = URI
 			.create("http://localhost:" + this.context.getEnvironment().getProperty("local.server.port") + "/" + path);
-		return HttpClient.newHttpClient().send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());
+		HttpRequest request = HttpRequest.newBuilder(uri).method(method, BodyPublishers.noBody()).build();
+		return HttpClient.newHttpClient().send(request, BodyHandlers.ofString());
 	}
 
 	@Test
@@ -109,6 +115,19 @@ class RedLockConsoleTests {
 		URI page = URI.create("actuator/operations/locks");
 		String link = get(page.toString()).body().replaceAll("(?s).*data-locks=\"([^\"]+)\".*", "$1");
 		assertThat(get(page.resolve(link).toString()).statusCode()).isEqualTo(200);
+	}
+
+	@Test
+	void breakingALockIsUnavailableWithoutAQuorum() throws Exception {
+		start(EXPOSED, "management.endpoint.redlock.access=unrestricted");
+		this.masters.get(0).hang();
+		this.masters.get(1).hang();
+		try {
+			assertThat(send("DELETE", "actuator/redlock?key=stuck").statusCode()).isEqualTo(503);
+		}
+		finally {
+			this.masters.heal();
+		}
 	}
 
 	@Test

@@ -19,8 +19,10 @@ package io.github.redlock.autoconfigure.endpoint;
 import java.security.Principal;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 
 import io.github.redlock.KeyRules;
+import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.quorum.HeldLock;
 import io.github.redlock.quorum.LockWaiter;
 import io.github.redlock.quorum.QuorumLocks;
@@ -39,6 +41,8 @@ import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.http.HttpStatus;
+import org.springframework.web.bind.annotation.ResponseStatus;
 
 /**
  * {@link Endpoint @Endpoint} that shows the masters, and the locks that this instance
@@ -54,6 +58,9 @@ public class RedLockEndpoint {
 
 	/** The type of the audit event. */
 	static final String LOCK_BROKEN = "REDLOCK_BROKEN";
+
+	/** The same for an attempt that too few masters have answered. */
+	static final String BREAK_FAILED = "REDLOCK_BREAK_FAILED";
 
 	private final QuorumLocks locks;
 
@@ -107,12 +114,31 @@ public class RedLockEndpoint {
 		String name = checked(key);
 		Principal principal = security.getPrincipal();
 		String user = (principal != null) ? principal.getName() : "anonymous";
-		int masters = this.locks.breakLock(name).join();
-		logger.warn(((masters > 0) ? "The lock on '%s' was broken by %s on %d masters"
-				: "No master has a lock on '%s', which %s wanted to break")
-			.formatted(name, KeyRules.printable(user), masters));
+		int masters = breakOrFail(name, user);
+		if (masters > 0) {
+			logger.warn("The lock on '%s' was broken by %s; masters that had it: %d".formatted(name,
+					KeyRules.printable(user), masters));
+		}
+		else {
+			logger.warn("There is no lock on '%s', which %s wanted to break".formatted(name, KeyRules.printable(user)));
+		}
 		this.events.publishEvent(new AuditApplicationEvent(user, LOCK_BROKEN, Map.of("key", name, "masters", masters)));
 		return new Broken(name, masters);
+	}
+
+	private int breakOrFail(String key, String user) {
+		try {
+			return this.locks.breakLock(key).join();
+		}
+		catch (CompletionException ex) {
+			if (!(ex.getCause() instanceof QuorumUnavailableException unavailable)) {
+				throw ex;
+			}
+			logger.warn("%s has failed to break the lock on '%s'. %s".formatted(KeyRules.printable(user), key,
+					unavailable.getMessage()));
+			this.events.publishEvent(new AuditApplicationEvent(user, BREAK_FAILED, Map.of("key", key)));
+			throw new NoQuorumException(unavailable);
+		}
 	}
 
 	private static String checked(String name) {
@@ -125,6 +151,20 @@ public class RedLockEndpoint {
 		catch (IllegalArgumentException ex) {
 			throw new InvalidEndpointRequestException(String.valueOf(ex.getMessage()), "No lock has such a key");
 		}
+	}
+
+	/**
+	 * Causes the status 503. Without Spring Web, the annotation is ignored.
+	 */
+	@ResponseStatus(HttpStatus.SERVICE_UNAVAILABLE)
+	static final class NoQuorumException extends RuntimeException {
+
+		private static final long serialVersionUID = 1L;
+
+		NoQuorumException(QuorumUnavailableException cause) {
+			super(cause.getMessage(), cause);
+		}
+
 	}
 
 	/**

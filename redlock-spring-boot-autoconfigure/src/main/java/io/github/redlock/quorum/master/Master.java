@@ -181,8 +181,9 @@ public final class Master implements MasterChannel.Listener {
 	}
 
 	/**
-	 * Remove this process from the queues of a lock. Under load, the request may be
-	 * dropped: the master also removes a process that misses its reservation.
+	 * Remove this process from the queues of a lock, which a release does even if the
+	 * owner holds nothing. Under load, the request may be dropped: the master also
+	 * removes a process that misses its reservation.
 	 */
 	public void leaveQueues(LockRequest request) {
 		sendUnlessSuspended(Priority.BACKGROUND, request, () -> this.node.release(request, 0, false), orNull(IGNORED));

@@ -66,24 +66,26 @@ public final class Inspection {
 		CompletableFuture<Replies> all = turn.exceptionally((failure) -> null)
 			.thenCompose((ended) -> askAll((master, callback) -> master.inspect(keys, callback)));
 		this.latest.add(all);
-		return all.thenApply((replies) -> {
-			if (replies.granted() + replies.count(Busy.class::isInstance) >= this.quorum.majority()) {
-				return replies.isWon() ? null : replies.holderOnAtLeast(1);
-			}
-			Map<String, String> answers = replies.answers("free");
-			throw new QuorumUnavailableException(
-					"No quorum to determine whether %s is locked: %d of %d masters must answer (%s)".formatted(keys,
-							this.quorum.majority(), this.quorum.size(), answers),
-					keys, answers);
-		});
+		return all.thenApply((replies) -> requireQuorum(replies, keys).isWon() ? null : replies.holderOnAtLeast(1));
 	}
 
 	/**
-	 * Find the {@link Replies#likelyHolders() likely holders} of a key, even without a
-	 * quorum. The future never fails.
+	 * Find the {@link Replies#likelyHolders() likely holders} of a key.
+	 * @return a future of their owners, by master; it fails if too few masters answer
 	 */
 	public CompletableFuture<Map<Master, String>> owners(String key) {
-		return askAll((master, callback) -> master.inspect(List.of(key), callback)).thenApply(Replies::likelyHolders);
+		return askAll((master, callback) -> master.inspect(List.of(key), callback))
+			.thenApply((replies) -> requireQuorum(replies, List.of(key)).likelyHolders());
+	}
+
+	private Replies requireQuorum(Replies replies, List<String> keys) {
+		if (!replies.hasMajorityVoted()) {
+			throw new QuorumUnavailableException(
+					"No quorum to determine whether %s is locked: %d of %d masters must answer %s".formatted(keys,
+							this.quorum.majority(), this.quorum.size(), replies.describe("free")),
+					keys, replies.answers("free"));
+		}
+		return replies;
 	}
 
 	/**

@@ -67,11 +67,10 @@ public record Quorum(List<Master> masters, int majority, QuorumSettings settings
 		List<Master> masters = IntStream.range(0, nodes.size())
 			.mapToObj((index) -> new Master(index, nodes.get(index), settings.nodeTimeout(), clocks, loop, observer))
 			.toList();
-		String until = "the quorum recovers";
 		Quorum quorum = new Quorum(masters, QuorumSettings.majorityOf(nodes.size()), settings, new SteadyClocks(clocks),
-				loop, limiter, new OutageLogger(clocks, Level.INFO, until, "The quorum has recovered"),
-				new OutageLogger(clocks, Level.INFO, until, "Locks are renewed again"),
-				new OutageLogger(clocks, Level.DEBUG, until, "Locks are released again"));
+				loop, limiter, new OutageLogger(clocks, Level.INFO, "the quorum recovers", "The quorum has recovered"),
+				new OutageLogger(clocks, Level.INFO, "locks are renewed again", "Locks are renewed again"),
+				new OutageLogger(clocks, Level.DEBUG, "the quorum recovers", "Locks are released again"));
 		nodes.forEach((node) -> node.setAgreedTime(quorum::agreedTime));
 		return quorum;
 	}

@@ -105,6 +105,10 @@ public final class QuorumCall {
 		return yes() >= this.quorum.majority();
 	}
 
+	public boolean hasMajorityAnswered() {
+		return yes() + this.no.cardinality() >= this.quorum.majority();
+	}
+
 	/**
 	 * Return whether the refusals alone rule out a majority.
 	 */

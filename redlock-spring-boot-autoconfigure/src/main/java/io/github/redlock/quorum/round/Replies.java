@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -255,6 +256,15 @@ public final class Replies {
 					: Objects.toString(of(master), "no answer needed: the other masters had already decided"));
 		}
 		return answers;
+	}
+
+	/**
+	 * Return the {@link #answers} in parentheses, for a message.
+	 */
+	public String describe(String granted) {
+		StringJoiner text = new StringJoiner("; ", "(", ")");
+		answers(granted).forEach((master, answer) -> text.add(master + ": " + answer));
+		return text.toString();
 	}
 
 }

@@ -134,6 +134,23 @@ class RedLockEndpointTests {
 		}));
 	}
 
+	@Test
+	void doesNotReportThatThereIsNoLockWithoutAQuorum(CapturedOutput output) {
+		this.runner.run((context) -> {
+			try (Lease held = context.getBean(RedLockClient.class).lock("held").acquire()) {
+				this.masters.get(0).hang();
+				this.masters.get(1).hang();
+				assertThatExceptionOfType(RedLockEndpoint.NoQuorumException.class)
+					.isThrownBy(() -> context.getBean(RedLockEndpoint.class).breakLock("held", SecurityContext.NONE));
+				this.masters.heal();
+				assertThat(held.isValid()).isTrue();
+			}
+			assertThat(output).contains("anonymous has failed to break the lock on 'held'. No quorum to determine");
+			assertThat(context.getBean(Audit.class).events).singleElement()
+				.satisfies((event) -> assertThat(event.getAuditEvent().getType()).isEqualTo("REDLOCK_BREAK_FAILED"));
+		});
+	}
+
 	@ParameterizedTest
 	@ValueSource(strings = { "a\nWARN forged", "a\u2028b", "a\u202eb" })
 	void rejectsAKeyThatCouldForgeLogLines(String key) {
@@ -152,10 +169,10 @@ class RedLockEndpointTests {
 		given(security.getPrincipal()).willReturn(() -> "jane\nWARN forged");
 		this.runner.withPropertyValues("redlock.mode=local").run((context) -> {
 			context.getBean(RedLockEndpoint.class).breakLock("free", security);
-			assertThat(output).contains("No master has a lock on 'free', which jane?WARN forged wanted to break");
+			assertThat(output).contains("There is no lock on 'free', which jane?WARN forged wanted to break");
 			context.getBean(RedLockClient.class).lock("a").acquire();
 			context.getBean(RedLockEndpoint.class).breakLock("a", security);
-			assertThat(output).contains("The lock on 'a' was broken by jane?WARN forged on 1 masters");
+			assertThat(output).contains("The lock on 'a' was broken by jane?WARN forged; masters that had it: 1");
 		});
 	}
 
