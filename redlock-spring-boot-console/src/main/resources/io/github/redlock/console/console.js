@@ -99,7 +99,7 @@ function showLocks(state) {
   find('empty').hidden = matching.length > 0 && !state.problem;
   find('empty').textContent = state.problem ? `The locks cannot be listed: ${state.problem}`
     : state.found > state.locks.length ? `None of the first ${state.locks.length} locks matches this text. Press Enter to look up a key.`
-      : state.found ? 'No held lock matches this text.' : 'No locks are held.';
+      : state.found ? 'No held lock matches this text.' : 'No locks have been found.';
 }
 
 function showAnswer(answer) {
