@@ -333,8 +333,10 @@ public final class QuorumLocks implements AutoCloseable {
 		this.closed = true;
 		// an interrupted thread would not wait, and the releases would be lost
 		boolean interrupted = Thread.interrupted();
-		awaitStep(afterReleases(this::stopAcquiring));
+		// first, so that no caller is left to whom an undelivered lease could pass
+		CompletableFuture<Void> stopped = afterReleases(this::stopAcquiring);
 		List<HeldLease> open = this.notifier.stopDelivering();
+		awaitStep(stopped);
 		awaitEnd(open);
 		open.forEach(HeldLease::lose);
 		awaitStep(askAll(Master::drain));
