@@ -202,7 +202,8 @@ final class HeldLease implements Lease {
 	@Override
 	public void renew() {
 		CompletableFuture<Boolean> renewed = this.quorum.loop().submit(this.keeper::renew);
-		Futures.awaitQuietly(renewed, this.quorum.callTimeout());
+		// the requests have timeouts of their own, which leave out delays in this process
+		Futures.awaitQuietly(renewed, remaining());
 		if (!isValid()) {
 			throw lostException();
 		}

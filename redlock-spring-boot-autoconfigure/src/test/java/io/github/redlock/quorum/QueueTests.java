@@ -57,6 +57,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Tests for callers of one process that queue for a key, where the test controls each
@@ -287,6 +288,23 @@ class QueueTests implements InvocationHandler, Clocks {
 			.withThrowableThat()
 			.withCauseInstanceOf(QuorumUnavailableException.class)
 			.withMessageContaining("may still exist");
+	}
+
+	@Test
+	void manualRenewalSucceedsAlthoughTheEventLoopIsLate() {
+		this.granting = true;
+		Lease lease = acquire(locks(Runnable::run)).join();
+		this.loopBlocked = true;
+		Thread caller = Thread.currentThread();
+		CompletableFuture<Void> resumed = CompletableFuture.runAsync(() -> {
+			await().during(Simulation.SETTINGS.nodeTimeout().multipliedBy(10))
+				.until(() -> caller.getState() == Thread.State.TIMED_WAITING);
+			this.loopBlocked = false;
+			this.blockedTasks.forEach(Runnable::run);
+		});
+		lease.renew();
+		resumed.join();
+		assertThat(this.calls).containsExactly("acquire", "extend");
 	}
 
 	@Test
