@@ -99,6 +99,9 @@ final class ServerError {
 		if (isDenial(text)) {
 			return "grant the user the permissions listed in docs/operations.md";
 		}
+		if (isMissingCommand(text)) {
+			return "the server must have all commands listed in docs/operations.md; check 'rename-command'";
+		}
 		return switch (text.replaceFirst(" (?s:.*)", "")) {
 			case "OOM" -> "raise 'maxmemory'; do not delete keys of locks";
 			case "MISCONF" -> "the server cannot save its data; correct the reason in its log, and do not restart it";

@@ -38,6 +38,7 @@ class ServerErrorTests {
 		assertThat(ServerError.text(new RedisException(reply))).as(server)
 			.endsWith("called from script")
 			.matches(ServerError::isMissingCommand);
+		assertThat(ServerError.toException(reply)).hasMessageContaining("check 'rename-command'");
 	}
 
 }
