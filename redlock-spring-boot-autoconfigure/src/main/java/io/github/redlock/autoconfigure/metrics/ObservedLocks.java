@@ -93,7 +93,7 @@ final class ObservedLocks implements QuorumObserver {
 		try {
 			return action.get();
 		}
-		catch (RuntimeException | Error ex) {
+		catch (Throwable ex) {
 			logger.warn("An observation of a lock failed", ex);
 			return otherwise;
 		}

@@ -16,6 +16,7 @@
 
 package io.github.redlock.autoconfigure.metrics;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -40,6 +41,9 @@ import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -180,18 +184,21 @@ class RedLockObservationTests {
 		});
 	}
 
-	@Test
-	void failingHandlerDoesNotAffectLocks() {
-		this.runner.withBean("failing", ObservationHandler.class, Failing::new).run((context) -> {
-			context.getBean(ObservationRegistry.class)
-				.observationConfig()
-				.observationHandler(context.getBean("failing", ObservationHandler.class));
+	@ParameterizedTest
+	@ValueSource(
+			strings = { "start redlock.acquire", "stop redlock.acquire", "start redlock.hold", "stop redlock.hold" })
+	@Timeout(30)
+	void failingHandlerDoesNotAffectLocks(String step) {
+		this.runner.run((context) -> {
+			Failing handler = new Failing(step);
+			context.getBean(ObservationRegistry.class).observationConfig().observationHandler(handler);
 			RedLockClient redLock = context.getBean(RedLockClient.class);
 			assertThat(redLock.lock("a").<Boolean>call(() -> Lease.current().isValid())).isTrue();
 			try (Lease lease = redLock.lock("a").acquire()) {
 				assertThatExceptionOfType(LockBusyException.class)
 					.isThrownBy(() -> redLock.lock("a").waitFor(Duration.ZERO).acquire());
 			}
+			assertThat(handler.failed).isTrue();
 		});
 	}
 
@@ -281,16 +288,35 @@ class RedLockObservationTests {
 	/**
 	 * Fails on each notification.
 	 */
+	/**
+	 * Throws a checked exception, as a handler in Kotlin can.
+	 */
 	static class Failing implements ObservationHandler<Observation.Context> {
+
+		private final String step;
+
+		private volatile boolean failed;
+
+		Failing(String step) {
+			this.step = step;
+		}
 
 		@Override
 		public void onStart(Observation.Context context) {
-			throw new IllegalStateException("start");
+			failAt("start " + context.getName());
 		}
 
 		@Override
 		public void onStop(Observation.Context context) {
-			throw new IllegalStateException("stop");
+			failAt("stop " + context.getName());
+		}
+
+		@SuppressWarnings("unchecked")
+		private <E extends Throwable> void failAt(String current) throws E {
+			if (current.equals(this.step)) {
+				this.failed = true;
+				throw (E) new IOException(current);
+			}
 		}
 
 		@Override

@@ -179,7 +179,7 @@ public final class TestLease implements Lease {
 		try {
 			action.run();
 		}
-		catch (RuntimeException | Error ex) {
+		catch (Throwable ex) {
 			logger.log(Level.WARNING, "An onLost action for the lock on " + this.keys + " failed", ex);
 		}
 	}
