@@ -180,7 +180,10 @@ final class HeldLease implements Lease {
 	@Override
 	public void renew(Duration lease) {
 		synchronized (this) {
-			this.options = this.options.withLease(lease).requireWithin(this.quorum.settings().maxLease());
+			LockOptions changed = this.options.withLease(lease).requireWithin(this.quorum.settings().maxLease());
+			// after this lease was closed, they still determine how long its lock is
+			// retained
+			this.options = isValid() ? changed : this.options;
 		}
 		renew();
 	}

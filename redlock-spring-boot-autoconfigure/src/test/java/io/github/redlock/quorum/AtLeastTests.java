@@ -86,6 +86,17 @@ class AtLeastTests {
 	}
 
 	@Test
+	void closedLeaseCannotExtendItsLock() {
+		Lease lease = this.client.lock("a").lease(SOON.multipliedBy(3)).atLeast(SOON.multipliedBy(3)).acquire();
+		lease.close();
+		assertThatExceptionOfType(LeaseLostException.class).isThrownBy(() -> lease.renew(PausedWorld.LEASE));
+		this.world.run(SOON.multipliedBy(2));
+		this.locks.close();
+		this.world.run(SOON.multipliedBy(10));
+		assertThat(this.world.holder("a")).isNull();
+	}
+
+	@Test
 	void retriesTheRenewalOfAClosedLeaseSlowlyInALongOutage() {
 		this.client.lock("a").atLeast(Duration.ofDays(1)).acquire().close();
 		this.world.loseRenewals(true);
