@@ -38,6 +38,9 @@ public final class Contender {
 
 	private static final int ROUND_TRIPS = 50;
 
+	/** The library loads its classes five seconds after its start. */
+	private static final Duration WARM_UP = Duration.ofSeconds(8);
+
 	private static final String KEY = "hand-over";
 
 	private Contender() {
@@ -99,8 +102,10 @@ public final class Contender {
 				}
 			};
 			List<Thread> threads = Stream.generate(() -> new Thread(loop)).limit(callers).toList();
-			if (System.currentTimeMillis() > begin) {
-				System.err.println("A JVM has started too late, which distorts the results");
+			long missing = System.currentTimeMillis() + WARM_UP.toMillis() - begin;
+			if (missing > 0) {
+				System.err.printf("A JVM has started %d ms too late, which distorts the results: raise -Dstart-up%n",
+						missing);
 			}
 			Thread.sleep(Math.max(0, begin - System.currentTimeMillis()));
 			threads.forEach(Thread::start);

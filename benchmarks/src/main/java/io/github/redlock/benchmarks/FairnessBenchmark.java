@@ -43,7 +43,7 @@ public final class FairnessBenchmark {
 
 	private static final Duration FARTHEST = Duration.ofMillis(5);
 
-	private static final Duration START = Duration.ofSeconds(60);
+	private static final Duration START = Duration.ofSeconds(Long.getLong("start-up", 60));
 
 	private final List<Hold> holds = new ArrayList<>();
 

@@ -40,7 +40,7 @@ public final class HandOverComparison {
 
 	private static final int THREADS = 16;
 
-	private static final Duration START = Duration.ofSeconds(20);
+	private static final Duration START = Duration.ofSeconds(Long.getLong("start-up", 20));
 
 	private HandOverComparison() {
 	}
