@@ -50,7 +50,7 @@ final class HeldLease implements Lease {
 		/**
 		 * Ended early. The masters that still have the lock keep it until this lease is
 		 * closed, has reached {@code maxHold} or has expired there, since its holder may
-		 * still be working.
+		 * still be working. After a shutdown, closing it releases nothing.
 		 */
 		LOST
 
@@ -105,7 +105,7 @@ final class HeldLease implements Lease {
 	/**
 	 * Mark this lease as delivered to the caller, unless it has ended.
 	 * @param reported whether listeners are notified of its acquisition and release
-	 * @return {@code false} if it has already ended
+	 * @return {@code false} if it has already ended, or the shutdown has begun
 	 */
 	synchronized boolean deliver(boolean reported) {
 		this.delivered = isValid() && !this.shutDown;

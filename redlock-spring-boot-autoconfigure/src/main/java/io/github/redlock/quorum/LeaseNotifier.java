@@ -67,7 +67,7 @@ final class LeaseNotifier {
 	/**
 	 * Deliver a lease to its caller, and notify the listeners on the current thread.
 	 * @param reported whether to notify them
-	 * @return {@code false} if the lease has already ended and was therefore released
+	 * @return {@code false} if it was released instead, since it or the client has ended
 	 */
 	boolean deliver(HeldLease lease, boolean reported) {
 		boolean delivered = lease.deliver(reported);

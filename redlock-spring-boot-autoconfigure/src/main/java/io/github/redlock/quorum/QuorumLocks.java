@@ -224,7 +224,8 @@ public final class QuorumLocks implements AutoCloseable {
 	 * Remove the lock of the current holder from all masters. A holder in another process
 	 * notices this only at its next renewal or when its lease expires. Until then,
 	 * another caller may hold the lock as well. Use this only if you know that the holder
-	 * has stopped working.
+	 * has stopped working. In this process, a lease of that holder is lost at once, and
+	 * an undecided round is repeated, even if the removal then fails.
 	 * @param key the key, without the prefix
 	 * @return a future of the number of masters that had the lock. It fails with a
 	 * {@link QuorumUnavailableException} if too few masters answer.
@@ -237,7 +238,7 @@ public final class QuorumLocks implements AutoCloseable {
 				this.notifier.callbacks());
 	}
 
-	// the request names the owners, since a release and the next holder may overtake it
+	// names the owners, since the lock may change hands before the request arrives
 	private CompletableFuture<Integer> breakLock(String key, Map<Master, String> found) {
 		List<String> owners = List.copyOf(found.values());
 		this.context.revoke(key, owners);
@@ -324,9 +325,9 @@ public final class QuorumLocks implements AutoCloseable {
 	}
 
 	/**
-	 * Stop all acquisitions and renewals, and reject new ones. Holders that are about to
-	 * finish can still release their locks. Then the open leases are lost, but the
-	 * masters keep their locks until they expire: the holders may still be working.
+	 * Fail the waiting callers, reject new ones, and release undelivered leases. Holders
+	 * have one call timeout to finish. Then their leases are lost, but the masters keep
+	 * the locks until they expire: the holders may still be working.
 	 */
 	@Override
 	public void close() {
@@ -351,7 +352,7 @@ public final class QuorumLocks implements AutoCloseable {
 	private void stopAcquiring() {
 		this.watch.close();
 		List<Acquisition> callers = new ArrayList<>(this.context.callers().all().toList());
-		// otherwise, each caller would begin a round when the one before it leaves
+		// back to front, since a caller begins a round when the one before it leaves
 		Collections.reverse(callers);
 		callers.forEach(QuorumLocks::shutDown);
 	}

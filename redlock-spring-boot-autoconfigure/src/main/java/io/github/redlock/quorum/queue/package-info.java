@@ -23,8 +23,8 @@
  * <li>It asks with a <b>ticket</b> ({@link io.github.redlock.quorum.queue.Tickets}). A
  * master that refuses puts the process into the <b>queue</b> of each key, and keeps it
  * there as long as it keeps asking.
- * <li>The refusals name the <b>holder</b>. Exceptions report it if a majority names it.
- * The lock is busy if that owner's masters and those that have not voted are a majority.
+ * <li>The refusals name the <b>holder</b>. It is reported if a majority names it. The
+ * lock is busy if that owner's masters and those that have not voted are a majority.
  * <li>When the lock is released, the masters <b>announce</b> that to the first eight
  * processes in the queue, with their position. Each process has one channel for this
  * ({@link io.github.redlock.quorum.queue.Announcements}).
@@ -34,14 +34,14 @@
  * missed.
  * <li>Otherwise, the process asks when the lease expires, and after a second at the
  * latest. If only a minority is ready, or others are ahead, an announcement limits the
- * wait to one node timeout for each position. Without an announcement, the round after a
- * holder is a <b>poll</b>, which waits behind other rounds under load.
+ * wait to one node timeout for each position. A round that follows a refusal by a holder,
+ * with no announcement since, is a <b>poll</b>: under load, it waits behind other rounds.
  * <li>If another process asks for the free lock, it is <b>reserved</b> for the first one,
  * which may have crashed. If the reservation expires, that one is evicted from the queue
  * until it asks again. Each eviction halves the next reservation.
- * <li>If the winner or a caller behind it had to queue, the lock passes on to its
- * successor, the next caller for the same keys. Their fencing tokens come from a <b>token
- * range</b> that the round has allocated. At the end of this <b>batch</b>
+ * <li>If the winner has waited behind a caller of its process, or one waits behind it,
+ * the round allocates a <b>token range</b>. The lock then passes on to the successor, the
+ * next caller for the same keys, with the next token. At the end of this <b>batch</b>
  * ({@link io.github.redlock.quorum.round.Grant}), the lock is released. Along with the
  * release, the process takes a new ticket for its next caller, and rejoins the queue. The
  * replies count as announcements, so that caller usually needs a single round.
@@ -54,9 +54,8 @@
  * <li>A first process that also waits for another key is <b>blocked</b>. Each of its
  * requests reserves its free keys until the next one is due, or it would starve.
  * <li>A caller that gives up <b>leaves</b> the queues, or passes its place on to the next
- * caller for the same key. If it was not the first, it reports the last round of the
- * first one. If there was none yet, that round begins early, and the caller briefly waits
- * for it.
+ * caller for the same key. A caller that times out behind another one reports the last
+ * lost round of that one, and waits for up to one call timeout if there is none yet.
  * <li>A caller whose wait time has elapsed gets <b>extra rounds</b> until a majority
  * names the same holder: four, or more while it evicts crashed processes. Otherwise, all
  * contenders could fail on a free lock.

@@ -207,7 +207,7 @@ public final class Round {
 	}
 
 	/**
-	 * The same for a caller that keeps waiting, and retries as after a split vote.
+	 * End this round as a split vote, unless it has a verdict. The process stays queued.
 	 */
 	public void loseIfUndecided() {
 		decide(Verdict.SPLIT);
