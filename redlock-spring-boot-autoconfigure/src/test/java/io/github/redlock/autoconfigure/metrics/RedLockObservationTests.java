@@ -286,10 +286,7 @@ class RedLockObservationTests {
 	}
 
 	/**
-	 * Fails on each notification.
-	 */
-	/**
-	 * Throws a checked exception, as a handler in Kotlin can.
+	 * Throws a checked exception at one step, as a handler in Kotlin can.
 	 */
 	static class Failing implements ObservationHandler<Observation.Context> {
 
