@@ -181,9 +181,10 @@ final class HeldLease implements Lease {
 	public void renew(Duration lease) {
 		synchronized (this) {
 			LockOptions changed = this.options.withLease(lease).requireWithin(this.quorum.settings().maxLease());
-			// after this lease was closed, they still determine how long its lock is
-			// retained
-			this.options = isValid() ? changed : this.options;
+			// atLeast may still retain the lock of a closed lease
+			if (isValid()) {
+				this.options = changed;
+			}
 		}
 		renew();
 	}
