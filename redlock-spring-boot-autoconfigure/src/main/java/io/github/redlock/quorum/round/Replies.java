@@ -136,6 +136,11 @@ public final class Replies {
 		return masters >= this.quorum.majority();
 	}
 
+	// the masters that have not voted may have granted the lock to the same owner
+	private boolean mayBeMajority(int masters) {
+		return isMajority(masters + this.quorum.size() - votes());
+	}
+
 	Verdict lossReason() {
 		boolean refused = votes() > granted();
 		int unsettled = count((reply) -> reply instanceof NewMaster || reply instanceof ClockSet);
@@ -146,9 +151,7 @@ public final class Replies {
 			return Verdict.NO_QUORUM;
 		}
 		int held = heldByOneOwner();
-		// the masters that have not voted may have granted the lock to that owner, too
-		int notVoted = this.quorum.size() - votes();
-		if (held > 0 && isMajority(held + notVoted)) {
+		if (held > 0 && mayBeMajority(held)) {
 			return Verdict.BUSY;
 		}
 		return (count(Reserved.class::isInstance) > 0) ? Verdict.RESERVED : Verdict.SPLIT;
@@ -191,12 +194,14 @@ public final class Replies {
 	}
 
 	/**
-	 * Return the owners that most masters name, and all foreign ones, by these masters.
+	 * Return the owners that may hold the lock on a majority, those that most masters
+	 * name, and all foreign ones, by the masters that name them.
 	 */
 	Map<Master, String> likelyHolders() {
 		Map<Master, String> owners = new LinkedHashMap<>();
 		for (Master master : this.quorum.masters()) {
-			if (of(master) instanceof Busy busy && (busy.isForeign() || heldBy(busy.owner()) == heldByOneOwner())) {
+			if (of(master) instanceof Busy busy && (busy.isForeign() || mayBeMajority(heldBy(busy.owner()))
+					|| heldBy(busy.owner()) == heldByOneOwner())) {
 				owners.put(master, busy.owner());
 			}
 		}

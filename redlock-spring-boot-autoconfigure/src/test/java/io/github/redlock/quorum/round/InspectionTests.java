@@ -17,6 +17,7 @@
 package io.github.redlock.quorum.round;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for an {@link Inspection} of three masters.
+ * Tests for {@link Inspection}.
  */
 class InspectionTests {
 
@@ -49,9 +50,7 @@ class InspectionTests {
 
 	@Test
 	void reportsTheHolderEvenIfAMasterIsMissing() {
-		RecordingMaster failing = new RecordingMaster();
-		failing.acquired.completeExceptionally(new ErrorReplyException("OOM"));
-		assertThat(inspect(failing, answering(HELD), answering(FREE))).isCompletedWithValue(HELD);
+		assertThat(inspect(failing(), answering(HELD), answering(FREE))).isCompletedWithValue(HELD);
 	}
 
 	@Test
@@ -89,6 +88,28 @@ class InspectionTests {
 		assertThat(inspect(answering(crowded), answering(HELD), answering(FREE))).isCompletedWithValue(HELD);
 	}
 
+	@Test
+	void findsAnOwnerThatMayHoldTheLockOnTheMissingMasters() {
+		assertThat(owners(failing(), failing(), heldBy("holder"), heldBy("orphan"), heldBy("orphan")))
+			.containsOnly("holder", "orphan");
+	}
+
+	@Test
+	void ignoresAnOwnerThatCannotHaveAMajority() {
+		assertThat(owners(failing(), heldBy("contender"), heldBy("holder"), heldBy("holder"), answering(FREE)))
+			.containsOnly("holder");
+	}
+
+	private static RecordingMaster failing() {
+		RecordingMaster master = new RecordingMaster();
+		master.acquired.completeExceptionally(new ErrorReplyException("OOM"));
+		return master;
+	}
+
+	private static RecordingMaster heldBy(String owner) {
+		return answering(new Busy(HELD.remaining(), HELD.token(), owner, QueueState.NONE, null, false));
+	}
+
 	private static RecordingMaster heldWith(long token) {
 		return answering(new Busy(HELD.remaining(), token, HELD.owner(), QueueState.NONE, null, false));
 	}
@@ -100,6 +121,11 @@ class InspectionTests {
 	private static CompletableFuture<@Nullable Busy> inspect(RecordingMaster... masters) {
 		Quorum quorum = RecordingMaster.quorum(List.of(masters), SETTINGS, Clocks.system(), NEVER);
 		return quorum.loop().submit(() -> new Inspection(quorum).holder(List.of("a")));
+	}
+
+	private static Collection<String> owners(RecordingMaster... masters) {
+		Quorum quorum = RecordingMaster.quorum(List.of(masters), SETTINGS, Clocks.system(), NEVER);
+		return quorum.loop().submit(() -> new Inspection(quorum).owners("a")).join().values();
 	}
 
 }
