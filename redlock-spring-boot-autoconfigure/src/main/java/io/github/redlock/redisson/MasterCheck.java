@@ -20,6 +20,7 @@ import java.net.ProtocolException;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -136,9 +137,11 @@ final class MasterCheck {
 	}
 
 	private static List<String> identity(LockScript.Sender sender, LockKeys keys, Duration timeout) throws Exception {
+		List<String> required = new ArrayList<>(keys.membership());
+		required.add(keys.lock(RedissonLockNode.REHEARSAL));
 		try {
 			List<byte[]> reply = LockScript.IDENTITY
-				.<List<byte[]>>evaluate(sender, keys.membership(),
+				.<List<byte[]>>evaluate(sender, required,
 						List.of(keys.channel(RedissonLockNode.REHEARSAL), LockKeys.REHEARSAL_CHANNEL))
 				.toCompletableFuture()
 				.get(timeout.toNanos(), TimeUnit.NANOSECONDS);

@@ -1,7 +1,27 @@
 -- Returns the run_id, the role, the maxmemory-policy, the number of replicas, whether there is an append-only file (0 or 1), and whether
 -- writes require a minimum number of replicas (0 or 1).
--- Unknown values are empty. Fails if the user may not publish to the channels in ARGV, or if the server cannot execute a script for all
--- keys of the library (KEYS), since it is a node of a cluster.
+-- Unknown values are empty. Fails if the user may not use the keys (KEYS), the channels (ARGV) or the commands of the other scripts, or if
+-- the server cannot execute a script for all keys, since it is a node of a cluster.
+
+-- Some commands are first needed when a lock is contended or renewed. Redis 7 and later can check them without executing them.
+if redis.acl_check_cmd then
+  local key, denied = KEYS[1], {}
+  for _, command in ipairs({
+    {'time'}, {'get', key}, {'mget', key}, {'set', key, ''}, {'del', key}, {'exists', key}, {'pttl', key}, {'pexpire', key, '1'},
+    {'hset', key, '', ''}, {'hdel', key, ''}, {'hexists', key, ''}, {'hscan', key, '0'},
+    {'zadd', key, '1', ''}, {'zrem', key, ''}, {'zscore', key, ''}, {'zrank', key, ''}, {'zrange', key, '0', '0'}, {'zcard', key}
+  }) do
+    local known, allowed = pcall(redis.acl_check_cmd, unpack(command))
+    if not known then
+      return {err = "ERR unknown command '" .. command[1] .. "'"}
+    elseif not allowed then
+      table.insert(denied, '+' .. command[1])
+    end
+  end
+  if #denied > 0 then
+    return {err = 'NOPERM The user lacks ' .. table.concat(denied, ' ')}
+  end
+end
 for _, channel in ipairs(ARGV) do
   redis.call('publish', channel, '')
 end

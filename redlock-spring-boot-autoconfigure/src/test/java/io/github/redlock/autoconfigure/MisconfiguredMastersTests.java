@@ -16,8 +16,12 @@
 
 package io.github.redlock.autoconfigure;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
 
 import com.sun.net.httpserver.HttpServer;
 import io.github.redlock.Lease;
@@ -25,6 +29,7 @@ import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.RedLockClient;
 import io.github.redlock.test.RedisMaster;
 import io.github.redlock.test.RedisMasters;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +40,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.io.ClassPathResource;
 import org.springframework.util.StringUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -184,13 +190,49 @@ class MisconfiguredMastersTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "~* &* +@all -info", "~* resetchannels +@all", "~* resetchannels &redisson* +@all" })
+	@ValueSource(strings = { "~* &* +@all -info", "~* resetchannels +@all", "~* resetchannels &redisson* +@all",
+			"~redlock:* ~other:* &* +@all" })
 	void reportsAMissingPermission(String permissions, CapturedOutput output) {
 		try (RedisMasters masters = RedisMasters.start(1, "user default on nopass " + permissions)) {
 			assertFailure("redlock.nodes=" + masters.nodes());
 			assertThat(output).contains(masters.nodes() + " denies the user a permission that locks require (")
 				.contains("docs/operations.md");
 		}
+	}
+
+	@Test
+	void namesAllCommandsOfTheScriptThatTheUserMayNotExecute(CapturedOutput output) throws IOException {
+		String script = new ClassPathResource("io/github/redlock/redisson/locks.lua")
+			.getContentAsString(StandardCharsets.UTF_8);
+		List<String> commands = Pattern.compile("call\\('(?!info|publish)(\\w+)'")
+			.matcher(script)
+			.results()
+			.map((call) -> call.group(1))
+			.distinct()
+			.toList();
+		try (RedisMasters masters = RedisMasters.start(1,
+				"user default on nopass ~* &* +@all -" + String.join(" -", commands))) {
+			assumeScriptsCanCheckCommands(masters);
+			assertFailure("redlock.nodes=" + masters.nodes());
+			assertThat(commands).contains("zrem", "hdel")
+				.allSatisfy((command) -> assertThat(output)
+					.containsPattern("denies the user a permission that locks require \\(.*\\+" + command + "\\b"));
+		}
+	}
+
+	@Test
+	void reportsADisabledCommandThatOnlyContendedLocksNeed(CapturedOutput output) {
+		try (RedisMasters masters = RedisMasters.start(1, "rename-command ZREM \"\"")) {
+			assumeScriptsCanCheckCommands(masters);
+			assertFailure("redlock.nodes=" + masters.nodes());
+			assertThat(output)
+				.contains(masters.nodes() + " lacks a command that locks require (ERR unknown command 'zrem')");
+		}
+	}
+
+	private static void assumeScriptsCanCheckCommands(RedisMasters masters) {
+		Assumptions.assumeFalse(MasterProbe.of(masters.get(0)).command("INFO", "server").contains("redis_version:6."),
+				"requires Redis 7; .ci/run repeats this test on newer servers");
 	}
 
 	@Test
