@@ -19,6 +19,7 @@ package io.github.redlock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 import org.jspecify.annotations.Nullable;
 
@@ -151,6 +152,17 @@ public interface Lease extends AutoCloseable {
 	 */
 	default void removeOnLost(Runnable action) {
 	}
+
+	/**
+	 * Keep the lock until some work has ended, even if the lease is closed before. Use
+	 * this for work that a cancellation cannot stop. Closing still makes the lease
+	 * invalid at once, and the release waits no longer than the time that remained then.
+	 * To be sure that the lease was not closed before, check {@link #isValid()}
+	 * afterwards.
+	 * @param work completes, normally or not, when the work has ended; it must not be the
+	 * stage that is cancelled
+	 */
+	void deferRelease(CompletionStage<?> work);
 
 	/**
 	 * Release the lock, and wait until a majority of the masters has confirmed or the

@@ -177,7 +177,8 @@ public interface RedLockClient {
 		 * <p>
 		 * Cancelling the future before the task starts cancels the acquisition, and
 		 * leaves nothing on the masters. Cancelling it later cancels the stage that the
-		 * task returned.
+		 * task returned, and releases the lock. Work that ignores the cancellation should
+		 * {@linkplain Lease#deferRelease defer the release}.
 		 * @param <T> the type of the result
 		 * @param task the task, which receives its lease and must not return
 		 * {@code null}. The lease is {@linkplain Lease#current() current} until the task

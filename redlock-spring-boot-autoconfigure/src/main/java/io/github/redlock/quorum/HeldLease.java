@@ -19,6 +19,7 @@ package io.github.redlock.quorum;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.github.redlock.Lease;
@@ -311,6 +312,11 @@ final class HeldLease implements Lease {
 	@Override
 	public void removeOnLost(Runnable action) {
 		this.lossActions.remove(action);
+	}
+
+	@Override
+	public void deferRelease(CompletionStage<?> work) {
+		this.keeper.deferRelease(work);
 	}
 
 	@Override

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.Recovering;
@@ -78,6 +79,9 @@ final class LeaseKeeper {
 	private boolean retained;
 
 	private boolean stopped;
+
+	/** What the release waits for. The monitor of this object guards the writes. */
+	private volatile CompletableFuture<Void> pendingWork = Futures.done();
 
 	private @Nullable CompletableFuture<Void> released;
 
@@ -253,14 +257,30 @@ final class LeaseKeeper {
 		this.caller.leaveLocalQueues();
 	}
 
+	// runs on any thread
+	synchronized void deferRelease(CompletionStage<?> work) {
+		this.pendingWork = this.pendingWork.runAfterBoth(work.handle((result, failure) -> null), () -> {
+		});
+	}
+
 	/**
-	 * Release the lock, or pass it on to the next caller in this process. Further calls
-	 * return the same future.
+	 * Release the lock once the pending work has ended, or pass it on to the next caller
+	 * in this process. Further calls change nothing.
 	 * @param minimum for how long the masters must still keep the lock
 	 * @return a future that completes once a majority has confirmed or all masters have
 	 * answered, and immediately if the masters keep the lock
 	 */
 	CompletableFuture<Void> release(Duration minimum) {
+		CompletableFuture<Void> work = this.pendingWork;
+		if (work.isDone()) {
+			return releaseNow(minimum);
+		}
+		Duration longest = this.lease.grant().remainingAt(this.quorum.clocks().now());
+		work.thenRun(this.quorum.loop().schedule(() -> work.complete(null), longest)::cancel);
+		return work.thenCompose((ended) -> this.quorum.loop().submitRelease(() -> releaseNow(minimum)));
+	}
+
+	private CompletableFuture<Void> releaseNow(Duration minimum) {
 		if (this.released != null) {
 			return this.released;
 		}

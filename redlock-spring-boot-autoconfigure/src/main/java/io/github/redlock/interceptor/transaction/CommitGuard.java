@@ -20,6 +20,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 import io.github.redlock.Lease;
@@ -27,6 +30,7 @@ import io.github.redlock.LeaseLostException;
 import io.github.redlock.LeaseScope;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.transaction.ReactiveTransaction;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 
@@ -37,17 +41,23 @@ import org.springframework.transaction.TransactionExecutionListener;
  * <p>
  * The lease is checked immediately before the commit. The guard does not detect a process
  * pause after this check, or a commit that takes longer than the remaining lease.
+ * <p>
+ * Spring completes a reactive commit even if its subscriber has cancelled, which closes
+ * the leases. So their release is {@linkplain Lease#deferRelease deferred} until then.
  *
  * @since 0.1.0
  */
 public final class CommitGuard implements TransactionExecutionListener {
+
+	private static final Executor nextPoll = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS,
+			Runnable::run);
 
 	private final Map<TransactionExecution, Leases> begunUnder = Collections.synchronizedMap(new WeakHashMap<>());
 
 	// recorded here, since a reactive transaction may begin on another thread
 	@Override
 	public void beforeBegin(TransactionExecution transaction) {
-		Leases leases = new Leases(LeaseScope.requiredLeases(), LeaseScope.openLeases());
+		Leases leases = new Leases(LeaseScope.requiredLeases(), LeaseScope.openLeases(), new CompletableFuture<>());
 		if (!leases.open.isEmpty()) {
 			this.begunUnder.put(transaction, leases);
 		}
@@ -57,6 +67,11 @@ public final class CommitGuard implements TransactionExecutionListener {
 	public void beforeCommit(TransactionExecution transaction) {
 		Leases leases = this.begunUnder.get(transaction);
 		if (leases != null) {
+			// first, so that a concurrent release either waits or fails the check
+			if (transaction instanceof ReactiveTransaction) {
+				leases.open.forEach((lease) -> lease.deferRelease(leases.transactionEnded));
+				pollForEnd(transaction, leases);
+			}
 			check(transaction, leases.required, Lease::isValid);
 			check(transaction, leases.open, (lease) -> !lease.isLost());
 		}
@@ -66,18 +81,36 @@ public final class CommitGuard implements TransactionExecutionListener {
 	@Override
 	public void afterBegin(TransactionExecution transaction, @Nullable Throwable beginFailure) {
 		if (beginFailure != null) {
-			this.begunUnder.remove(transaction);
+			ended(transaction);
 		}
 	}
 
 	@Override
 	public void afterCommit(TransactionExecution transaction, @Nullable Throwable commitFailure) {
-		this.begunUnder.remove(transaction);
+		ended(transaction);
 	}
 
 	@Override
 	public void afterRollback(TransactionExecution transaction, @Nullable Throwable rollbackFailure) {
-		this.begunUnder.remove(transaction);
+		ended(transaction);
+	}
+
+	private void ended(TransactionExecution transaction) {
+		Leases leases = this.begunUnder.remove(transaction);
+		if (leases != null) {
+			leases.transactionEnded.complete(null);
+		}
+	}
+
+	// Spring skips the listeners if a synchronization fails after the commit
+	private void pollForEnd(TransactionExecution transaction, Leases leases) {
+		boolean held = leases.open.stream().anyMatch(Lease::isValid);
+		if (transaction.isCompleted()) {
+			ended(transaction);
+		}
+		else if (held) {
+			nextPoll.execute(() -> pollForEnd(transaction, leases));
+		}
 	}
 
 	private static void check(TransactionExecution transaction, List<Lease> leases, Predicate<Lease> condition) {
@@ -99,8 +132,9 @@ public final class CommitGuard implements TransactionExecutionListener {
 	 * @param required the leases that must be held until the commit
 	 * @param open these leases, and those that the caller of an asynchronous task may
 	 * release, but not lose, before the commit
+	 * @param transactionEnded completes after the commit or the rollback
 	 */
-	private record Leases(List<Lease> required, List<Lease> open) {
+	private record Leases(List<Lease> required, List<Lease> open, CompletableFuture<@Nullable Void> transactionEnded) {
 
 	}
 

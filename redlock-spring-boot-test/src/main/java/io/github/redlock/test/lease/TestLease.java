@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.github.redlock.Lease;
@@ -242,6 +243,11 @@ public final class TestLease implements Lease {
 	@Override
 	public synchronized void removeOnLost(Runnable action) {
 		this.lostActions.remove(action);
+	}
+
+	// no other caller waits for this lease
+	@Override
+	public void deferRelease(CompletionStage<?> work) {
 	}
 
 	@Override

@@ -1,0 +1,113 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.quorum;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+import io.github.redlock.Lease;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests for {@link Lease#deferRelease}.
+ */
+class DeferredReleaseTests {
+
+	private static final Duration MOMENT = Duration.ofMillis(10);
+
+	private static final LockOptions OPTIONS = new LockOptions(PausedWorld.LEASE, Duration.ofMinutes(1));
+
+	private final PausedWorld world = new PausedWorld();
+
+	private final QuorumLocks process = this.world.process();
+
+	private final CompletableFuture<Void> work = new CompletableFuture<>();
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void nextCallerWaitsUntilAllWorkHasEnded(boolean sameProcess) {
+		Lease lease = acquire(this.process).join();
+		CompletableFuture<Lease> next = acquire(sameProcess ? this.process : this.world.process());
+		CompletableFuture<Void> failing = new CompletableFuture<>();
+		lease.deferRelease(this.work);
+		lease.deferRelease(failing);
+		CompletableFuture<Void> closed = lease.closeAsync();
+		assertThat(lease.isValid()).isFalse();
+		failing.completeExceptionally(new IllegalStateException("rolled back"));
+		this.world.run(Duration.ofSeconds(3));
+		assertThat(next).isNotDone();
+		assertThat(closed).isNotDone();
+		this.work.complete(null);
+		this.world.run(MOMENT);
+		assertThat(closed).isCompleted();
+		assertThat(next).isCompleted();
+		next.join().closeAsync();
+		this.world.run(Duration.ofMillis(500));
+		assertThat(this.world.leftovers()).isEmpty();
+	}
+
+	@Test
+	void lockIsNotPassedOnWithinABatchBeforeTheWorkHasEnded() {
+		Lease first = acquire(this.process).join();
+		CompletableFuture<Lease> second = acquire(this.process);
+		CompletableFuture<Lease> third = acquire(this.process);
+		first.closeAsync();
+		this.world.run(MOMENT);
+		second.join().deferRelease(this.work);
+		second.join().closeAsync();
+		this.world.run(MOMENT);
+		assertThat(third).isNotDone();
+		int requests = this.world.requests();
+		this.work.complete(null);
+		assertThat(third).isCompleted();
+		assertThat(this.world.requests()).isEqualTo(requests);
+	}
+
+	@Test
+	void workThatNeverEndsKeepsTheLockOnlyForTheRemainingTime() {
+		Lease lease = acquire(this.process).join();
+		CompletableFuture<Lease> next = acquire(this.process);
+		lease.deferRelease(this.work);
+		this.world.run(PausedWorld.LEASE.multipliedBy(2));
+		Duration remaining = lease.remaining();
+		lease.closeAsync();
+		this.world.run(remaining.minus(MOMENT));
+		assertThat(next).isNotDone();
+		this.world.run(MOMENT.multipliedBy(2));
+		assertThat(next).isCompleted();
+		assertThat(this.work).isNotDone();
+	}
+
+	@Test
+	void workThatHasEndedDoesNotDelayTheRelease() {
+		Lease lease = acquire(this.process).join();
+		lease.deferRelease(this.work);
+		this.work.complete(null);
+		assertThat(lease.closeAsync()).isCompleted();
+		assertThat(this.world.holder("a")).isNull();
+	}
+
+	private static CompletableFuture<Lease> acquire(QuorumLocks process) {
+		return process.acquireAsync(List.of("a"), OPTIONS);
+	}
+
+}
