@@ -116,8 +116,8 @@ final class InMemoryNode implements LockNode {
 	}
 
 	@Override
-	public CompletionStage<Integer> rejoinQueues(LockRequest request) {
-		return locked(() -> table.rejoinQueues(prefixed(request)));
+	public CompletionStage<Integer> joinQueues(LockRequest request) {
+		return locked(() -> table.joinQueues(prefixed(request)));
 	}
 
 	@Override

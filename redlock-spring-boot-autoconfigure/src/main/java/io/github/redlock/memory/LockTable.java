@@ -168,10 +168,7 @@ public final class LockTable {
 		return released;
 	}
 
-	public int rejoinQueues(LockRequest request) {
-		if (request.keys().stream().allMatch((key) -> waiting(key).isEmpty())) {
-			return 0;
-		}
+	public int joinQueues(LockRequest request) {
 		int ahead = 0;
 		for (String key : request.keys()) {
 			queue(key).enter(request.process(), request.ticket(), this.clock.getAsLong());

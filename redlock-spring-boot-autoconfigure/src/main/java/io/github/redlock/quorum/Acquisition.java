@@ -103,7 +103,7 @@ final class Acquisition implements CallerQueues.Caller {
 		this.lease = options.leaseAfter(Duration.ZERO);
 		this.start = this.quorum.clocks().nanoTime();
 		this.retries = new RetrySchedule(this.quorum, context.announcements(), context.random(), keys,
-				() -> orFail(this::awaitLimiter), this::overtakePolls);
+				() -> newRequest(1), () -> orFail(this::awaitLimiter), this::overtakePolls);
 		this.observation = context.observer().acquiring(keys, options);
 		Futures.onCancel(this.result, (failure) -> this.quorum.loop().executeForCaller(() -> fail(failure)));
 	}
@@ -371,7 +371,7 @@ final class Acquisition implements CallerQueues.Caller {
 		CompletableFuture<Void> released = release.get();
 		if (!this.doneWaiting) {
 			// in the same task as the release, so that both can share a message
-			orFail(() -> this.retries.beginAfter(released, newRequest(1), timeLeft()));
+			orFail(() -> this.retries.beginAfter(released, timeLeft()));
 		}
 		return released;
 	}

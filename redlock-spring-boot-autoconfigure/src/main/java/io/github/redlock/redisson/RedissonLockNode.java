@@ -240,8 +240,8 @@ final class RedissonLockNode implements LockNode {
 	}
 
 	@Override
-	public CompletionStage<Integer> rejoinQueues(LockRequest request) {
-		return execute(new LockOperation<>("rejoin", request, new long[] { request.ticket() }, false,
+	public CompletionStage<Integer> joinQueues(LockRequest request) {
+		return execute(new LockOperation<>("join", request, new long[] { request.ticket() }, false,
 				(reply, answer) -> Integer.valueOf(reply)));
 	}
 

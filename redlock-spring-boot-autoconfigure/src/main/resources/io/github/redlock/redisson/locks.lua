@@ -275,16 +275,10 @@ local function queues()
     end
   end
 
-  -- Enters a process into the queues of locks that it has just released, unless all of them are empty.
+  -- Enters a process into the queues of locks that it will request later.
   -- Returns the largest number of processes that are ahead of it in any of them.
-  local function rejoin(first, last, process, ticket)
-    local existing, ahead = 0, 0
-    for i = first, last do
-      existing = existing + call('exists', 'redlock:queue:' .. KEYS[i])
-    end
-    if existing == 0 then
-      return 0
-    end
+  local function join(first, last, process, ticket)
+    local ahead = 0
     for i = first, last do
       enter(KEYS[i], process, ticket)
       ahead = math.max(ahead, call('zrank', 'redlock:queue:' .. KEYS[i], process))
@@ -293,7 +287,7 @@ local function queues()
   end
 
   queue_functions = {announce = announce, enter = enter, leave = leave, is_head = is_head, dequeue = dequeue,
-      after_release = after_release, rejoin = rejoin}
+      after_release = after_release, join = join}
   return queue_functions
 end
 
@@ -595,8 +589,8 @@ while position <= #ARGV[1] do
     end
   elseif name == 'release' then
     succeeded, reply = pcall(release, first, last, owner, arg1, arg2, arg3, arg4)
-  elseif name == 'rejoin' then
-    succeeded, reply = pcall(queues().rejoin, first, last, string.sub(owner, 1, 12), arg1)
+  elseif name == 'join' then
+    succeeded, reply = pcall(queues().join, first, last, string.sub(owner, 1, 12), arg1)
   else
     update = update or occupancy().update
     succeeded, reply = pcall(update, name, first, last, owner, arg1, arg2)

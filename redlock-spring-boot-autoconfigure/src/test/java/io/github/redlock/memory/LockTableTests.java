@@ -230,14 +230,19 @@ class LockTableTests {
 	}
 
 	@Test
-	void processRejoinsTheQueuesOnlyIfOthersWait() {
-		assertThat(this.table.rejoinQueues(BOTH)).isZero();
-		assertThat(this.table.waiting("key")).isEmpty();
+	void processJoinsTheQueueOfAFreeKey() {
+		LockRequest later = new LockRequest(List.of("key"), "later---" + NEAR, BOTH.lease()).withTicket(1);
+		assertThat(this.table.joinQueues(later)).isZero();
+		assertThat(this.table.waiting("key")).containsExactly(later.process());
+	}
+
+	@Test
+	void processRejoinsTheQueueBehindThoseThatWait() {
 		LockRequest holder = ask("holder--", 1);
 		ask("first---", 10);
 		ask("second--", 20);
 		this.table.release(holder, 0, false);
-		assertThat(this.table.rejoinQueues(holder.withTicket(30))).isEqualTo(2);
+		assertThat(this.table.joinQueues(holder.withTicket(30))).isEqualTo(2);
 		assertThat(this.table.waiting("key")).containsExactly("first---" + NEAR, "second--" + NEAR, "holder--" + NEAR);
 	}
 
@@ -535,8 +540,8 @@ class LockTableTests {
 				return "left";
 			}
 			if (this.random.nextInt(6) == 0) {
-				this.last = "behind " + await(this.master.rejoinQueues(slowed(request)));
-				return "behind " + this.table.rejoinQueues(request);
+				this.last = "behind " + await(this.master.joinQueues(slowed(request)));
+				return "behind " + this.table.joinQueues(request);
 			}
 			if (this.random.nextInt(8) == 0) {
 				// the release of a lost round overtakes its request

@@ -200,6 +200,15 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	}
 
 	/**
+	 * Let a client that ignores the queues request a key, as Redisson does.
+	 * @param key the key
+	 * @param lease when its lock expires
+	 */
+	void lockAsForeignClient(String key, Duration lease) {
+		this.table.acquire(new LockRequest(List.of(key), "redisson-client:1", lease).withTokens(0), 0);
+	}
+
+	/**
 	 * Let another process enter the queue of a held key, and never ask again.
 	 * @param key the key
 	 */
@@ -408,7 +417,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 			}
 			case "release" -> CompletableFuture.completedStage(
 					table.release((LockRequest) arguments[0], (Integer) arguments[1], (Boolean) arguments[2]));
-			case "rejoinQueues" -> CompletableFuture.completedStage(table.rejoinQueues((LockRequest) arguments[0]));
+			case "joinQueues" -> CompletableFuture.completedStage(table.joinQueues((LockRequest) arguments[0]));
 			case "breakLock" ->
 				CompletableFuture.completedStage(table.breakLock((String) arguments[0], strings(arguments[1])));
 			case "subscribe" -> subscribe(table, arguments);

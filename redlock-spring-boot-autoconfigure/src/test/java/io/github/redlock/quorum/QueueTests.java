@@ -554,7 +554,7 @@ class QueueTests implements InvocationHandler, Clocks {
 		this.released = new CompletableFuture<>();
 		this.calls.clear();
 		first.closeAsync();
-		assertThat(this.calls).containsExactly("release", "rejoinQueues");
+		assertThat(this.calls).containsExactly("release", "joinQueues");
 		this.released.complete(true);
 		assertThat(second).isCompleted();
 		assertThat(this.calls).as("nobody else waits").doesNotContain("subscribe");
@@ -688,7 +688,7 @@ class QueueTests implements InvocationHandler, Clocks {
 				yield this.released;
 			}
 			case "breakLock" -> this.released;
-			case "rejoinQueues" -> this.released.thenApply((held) -> 0);
+			case "joinQueues" -> this.released.thenApply((held) -> 0);
 			case "ping", "confirm", "extend" -> CompletableFuture.completedStage(true);
 			case "subscribe" -> subscribe(arguments);
 			default -> throw new UnsupportedOperationException(method.getName());

@@ -567,11 +567,9 @@ final class SimulatedMaster {
 		return this.table.breakLock(key, anyOwner ? Collections.singletonList(holder(key)) : owners);
 	}
 
-	int rejoinQueues(LockRequest request) {
-		int ahead = this.table.rejoinQueues(request);
-		if (this.table.waiting(request.keys().get(0)).contains(request.process())) {
-			this.promises.queued(request, this);
-		}
+	int joinQueues(LockRequest request) {
+		int ahead = this.table.joinQueues(request);
+		this.promises.queued(request, this);
 		return ahead;
 	}
 

@@ -209,8 +209,8 @@ final class SimulatedNode implements LockNode {
 	}
 
 	@Override
-	public CompletionStage<Integer> rejoinQueues(LockRequest request) {
-		return send(() -> this.master.rejoinQueues(request));
+	public CompletionStage<Integer> joinQueues(LockRequest request) {
+		return send(() -> this.master.joinQueues(request));
 	}
 
 	@Override

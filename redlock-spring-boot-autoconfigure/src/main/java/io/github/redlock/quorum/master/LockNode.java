@@ -142,11 +142,10 @@ public interface LockNode {
 	CompletionStage<Boolean> release(LockRequest request, int unanswered, boolean stayQueued);
 
 	/**
-	 * Enter the queues of keys that this process has just released, unless all of them
-	 * are empty.
+	 * Enter the queues of keys that this process will request later.
 	 * @return the largest number of processes that are ahead in any of the queues
 	 */
-	CompletionStage<Integer> rejoinQueues(LockRequest request);
+	CompletionStage<Integer> joinQueues(LockRequest request);
 
 	/**
 	 * Remove a key if it belongs to one of the owners, and announce that as a release.

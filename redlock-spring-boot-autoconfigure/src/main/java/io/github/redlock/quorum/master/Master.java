@@ -176,8 +176,8 @@ public final class Master implements MasterChannel.Listener {
 				});
 	}
 
-	public void rejoinQueues(LockRequest request, Consumer<@Nullable Integer> callback) {
-		sendUnlessSuspended(Priority.RELEASE, request, () -> this.node.rejoinQueues(request), orNull(callback));
+	public void joinQueues(LockRequest request, Consumer<@Nullable Integer> callback) {
+		sendUnlessSuspended(Priority.RELEASE, request, () -> this.node.joinQueues(request), orNull(callback));
 	}
 
 	/**

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 import io.github.redlock.quorum.master.AcquireReply;
@@ -71,9 +72,11 @@ public final class RetrySchedule {
 
 	private final List<String> keys;
 
+	private final Supplier<LockRequest> request;
+
 	private final Runnable onRoundDue;
 
-	private final Runnable onAnnouncement;
+	private final Runnable onMayBeFree;
 
 	/** The masters on which this process may be next, since the last round began. */
 	private final BitSet ready = new BitSet();
@@ -110,27 +113,31 @@ public final class RetrySchedule {
 
 	/**
 	 * Create a schedule.
+	 * @param request creates a request with the ticket of the acquisition
 	 * @param onRoundDue leads to {@link #roundBegins()}, and then to {@link #retry} or
 	 * {@link #end()}
-	 * @param onAnnouncement runs whenever the lock may have become free
+	 * @param onMayBeFree runs whenever the lock may have become free
 	 */
 	public RetrySchedule(Quorum quorum, Announcements announcements, RandomGenerator random, List<String> keys,
-			Runnable onRoundDue, Runnable onAnnouncement) {
+			Supplier<LockRequest> request, Runnable onRoundDue, Runnable onMayBeFree) {
 		this.quorum = quorum;
 		this.announcements = announcements;
 		this.random = random;
 		this.keys = keys;
+		this.request = request;
 		this.onRoundDue = onRoundDue;
-		this.onAnnouncement = onAnnouncement;
+		this.onMayBeFree = onMayBeFree;
 	}
 
 	/**
 	 * Schedule the first round. A recent foreign holder gets time to acquire the lock.
+	 * Meanwhile, this process waits in the queues, or other processes would overtake it.
 	 * @param longest the maximum pause before it
 	 */
 	public void begin(Duration longest) {
 		this.announcements.register(this.keys, this);
-		if (this.announcements.hadForeignHolder(this.keys)) {
+		if (this.announcements.hadForeignHolder(this.keys) && longest.compareTo(Duration.ZERO) > 0) {
+			joinQueues();
 			backOff(Durations.min(this.quorum.nodeTimeout(), longest));
 		}
 		else {
@@ -145,7 +152,7 @@ public final class RetrySchedule {
 	 * @param release completes when the masters have confirmed the release
 	 * @param longest the maximum pause before the round
 	 */
-	public void beginAfter(CompletableFuture<?> release, LockRequest request, Duration longest) {
+	public void beginAfter(CompletableFuture<?> release, Duration longest) {
 		if (this.announcements.hadForeignHolder(this.keys)) {
 			begin(longest);
 			return;
@@ -153,11 +160,16 @@ public final class RetrySchedule {
 		this.announcements.register(this.keys, this);
 		this.precedingRelease = release;
 		setDeadline(POLL_INTERVAL);
-		this.quorum.masters().forEach((master) -> master.rejoinQueues(request, (ahead) -> rejoined(master, ahead)));
+		joinQueues();
 		awaitDeadline(longest);
 	}
 
-	private void rejoined(Master master, @Nullable Integer ahead) {
+	private void joinQueues() {
+		LockRequest place = this.request.get();
+		this.quorum.masters().forEach((master) -> master.joinQueues(place, (ahead) -> joined(master, ahead)));
+	}
+
+	private void joined(Master master, @Nullable Integer ahead) {
 		if (ahead == null) {
 			askWithin(this.quorum.nodeTimeout());
 			return;
@@ -313,7 +325,7 @@ public final class RetrySchedule {
 	// limits the current wait for a turn, or the one after the current round
 	private void askWithin(Duration limit) {
 		this.mayBeFree = true;
-		this.onAnnouncement.run();
+		this.onMayBeFree.run();
 		if (limit.compareTo(untilDeadline()) <= 0) {
 			setDeadline(limit);
 			if (this.awaitingTurn) {

@@ -330,7 +330,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	private void rejoin() {
-		schedule().beginAfter(new CompletableFuture<>(), new LockRequest(KEYS, "this", LONG).withTicket(1), LONG);
+		schedule().beginAfter(new CompletableFuture<>(), LONG);
 	}
 
 	@Test
@@ -368,8 +368,8 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	private RetrySchedule schedule() {
-		return new RetrySchedule(this.quorum, this.announcements, new Random(1), KEYS, () -> this.asked++,
-				() -> this.announced++);
+		return new RetrySchedule(this.quorum, this.announcements, new Random(1), KEYS,
+				() -> new LockRequest(KEYS, "this", LONG).withTicket(1), () -> this.asked++, () -> this.announced++);
 	}
 
 	private RetrySchedule waiting() {
@@ -468,7 +468,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 				this.releaseListeners.add((Runnable) arguments[1]);
 				return (Timer.Cancellable) () -> this.releaseListeners.remove((Runnable) arguments[1]);
 			}
-			if (method.getName().equals("rejoinQueues")) {
+			if (method.getName().equals("joinQueues")) {
 				return this.ahead;
 			}
 			if (method.isDefault()) {
