@@ -111,7 +111,8 @@ class RoundTripTests {
 	void batchedOperationsFailSeparately() {
 		MasterProbe master = MasterProbe.of(this.masters.get(0));
 		master.command("SET", "redlock:token:lock:broken", "no number");
-		master.command("ACL", "SETUSER", "default", "resetkeys", "~redlock:*", "~lock:", "~lock:allowed", "~lock:broken");
+		master.command("ACL", "SETUSER", "default", "resetkeys", "~redlock:*", "~lock:", "~lock:allowed",
+				"~lock:broken");
 		try (RedissonMasters connections = connect(2)) {
 			LockNode node = connections.nodes().get(0);
 			long before = scripts()[0];
