@@ -103,7 +103,7 @@ final class Acquisition implements CallerQueues.Caller {
 		this.lease = options.leaseAfter(Duration.ZERO);
 		this.start = this.quorum.clocks().nanoTime();
 		this.retries = new RetrySchedule(this.quorum, context.announcements(), context.random(), keys,
-				() -> newRequest(1), () -> orFail(this::awaitLimiter), this::overtakePolls);
+				() -> orFail(this::awaitLimiter), this::overtakePolls);
 		this.observation = context.observer().acquiring(keys, options);
 		Futures.onCancel(this.result, (failure) -> this.quorum.loop().executeForCaller(() -> fail(failure)));
 	}
@@ -151,7 +151,7 @@ final class Acquisition implements CallerQueues.Caller {
 	private void enterQueues() {
 		this.context.callers().enter(this);
 		if (this.context.callers().isFirst(this)) {
-			this.retries.begin(timeLeft());
+			this.retries.begin();
 		}
 		else if (this.options.waitFor().isZero()) {
 			prepareToGiveUp();
@@ -340,7 +340,7 @@ final class Acquisition implements CallerQueues.Caller {
 				next.lossToReport = this.lossToReport;
 			}
 			next.queueTimeout.cancel();
-			next.orFail(() -> next.retries.begin(next.timeLeft()));
+			next.orFail(next.retries::begin);
 		}
 	}
 
@@ -371,7 +371,7 @@ final class Acquisition implements CallerQueues.Caller {
 		CompletableFuture<Void> released = release.get();
 		if (!this.doneWaiting) {
 			// in the same task as the release, so that both can share a message
-			orFail(() -> this.retries.beginAfter(released, timeLeft()));
+			orFail(() -> this.retries.beginAfter(released, newRequest(1), timeLeft()));
 		}
 		return released;
 	}

@@ -28,7 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Tests for a process that has recently waited for a client that ignores the queues, and
- * therefore pauses for one node timeout before it requests the lock.
+ * therefore pauses for one node timeout after each batch.
  */
 class ForeignHolderTests {
 
@@ -54,44 +54,48 @@ class ForeignHolderTests {
 
 	@Test
 	void isNotOvertakenByOtherProcessesWhileItPauses() {
-		this.first.closeAsync();
-		assertIsNext(acquire(this.process, PATIENT));
-	}
-
-	@Test
-	void isNotOvertakenAfterABatch() {
-		CompletableFuture<Lease> successor = acquire(this.process, PATIENT);
-		this.first.closeAsync();
-		assertIsNext(successor);
+		assertIsNext(endBatch(PATIENT));
 	}
 
 	@Test
 	void acquiresTheLockEvenIfThePauseTakesItsWholeWaitTime() {
-		this.first.closeAsync();
-		assertIsNext(acquire(this.process, PATIENT.withWaitFor(PAUSE.dividedBy(2))));
+		assertIsNext(endBatch(PATIENT.withWaitFor(PAUSE.dividedBy(2))));
 	}
 
 	@Test
 	void leavesTheLockToTheForeignClientWhileItPauses() {
-		this.first.closeAsync();
-		CompletableFuture<Lease> lease = acquire(this.process, PATIENT);
+		CompletableFuture<Lease> successor = endBatch(PATIENT);
 		this.world.run(PAUSE.minus(MOMENT));
 		this.world.lockAsForeignClient("a", Duration.ofSeconds(1));
 		this.world.run(PAUSE);
-		assertThat(lease).isNotDone();
+		assertThat(successor).isNotDone();
 	}
 
 	@Test
 	void leavesTheQueueIfItIsCancelledWhileItPauses() {
-		this.first.closeAsync();
-		acquire(this.process, PATIENT).cancel(false);
+		endBatch(PATIENT).cancel(false);
 		assertThat(this.world.waiting("a")).isEmpty();
 	}
 
+	// otherwise, callers that cancel one after the other would block the free lock
 	@Test
-	void callerThatAsksOnceDoesNotPause() {
+	void callerThatInheritsThePlaceDoesNotPauseAgain() {
+		CompletableFuture<Lease> successor = endBatch(PATIENT);
+		CompletableFuture<Lease> next = acquire(this.process, PATIENT);
+		successor.cancel(false);
+		assertThat(next).isCompleted();
+	}
+
+	@Test
+	void callerThatFindsNoOtherInItsProcessDoesNotPause() {
 		this.first.closeAsync();
-		assertThat(acquire(this.process, PATIENT.withWaitFor(Duration.ZERO))).isCompleted();
+		assertThat(acquire(this.process, PATIENT)).isCompleted();
+	}
+
+	private CompletableFuture<Lease> endBatch(LockOptions successor) {
+		CompletableFuture<Lease> lease = acquire(this.process, successor);
+		this.first.closeAsync();
+		return lease;
 	}
 
 	private void assertIsNext(CompletableFuture<Lease> pausing) {

@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 import io.github.redlock.quorum.master.AcquireReply;
@@ -72,8 +71,6 @@ public final class RetrySchedule {
 
 	private final List<String> keys;
 
-	private final Supplier<LockRequest> request;
-
 	private final Runnable onRoundDue;
 
 	private final Runnable onMayBeFree;
@@ -113,60 +110,48 @@ public final class RetrySchedule {
 
 	/**
 	 * Create a schedule.
-	 * @param request creates a request with the ticket of the acquisition
 	 * @param onRoundDue leads to {@link #roundBegins()}, and then to {@link #retry} or
 	 * {@link #end()}
 	 * @param onMayBeFree runs whenever the lock may have become free
 	 */
 	public RetrySchedule(Quorum quorum, Announcements announcements, RandomGenerator random, List<String> keys,
-			Supplier<LockRequest> request, Runnable onRoundDue, Runnable onMayBeFree) {
+			Runnable onRoundDue, Runnable onMayBeFree) {
 		this.quorum = quorum;
 		this.announcements = announcements;
 		this.random = random;
 		this.keys = keys;
-		this.request = request;
 		this.onRoundDue = onRoundDue;
 		this.onMayBeFree = onMayBeFree;
 	}
 
 	/**
-	 * Schedule the first round. A recent foreign holder gets time to acquire the lock.
-	 * Meanwhile, this process waits in the queues, or other processes would overtake it.
-	 * @param longest the maximum pause before it
+	 * Request the first round now.
 	 */
-	public void begin(Duration longest) {
+	public void begin() {
 		this.announcements.register(this.keys, this);
-		if (this.announcements.hadForeignHolder(this.keys) && longest.compareTo(Duration.ZERO) > 0) {
-			joinQueues();
-			backOff(Durations.min(this.quorum.nodeTimeout(), longest));
-		}
-		else {
-			roundIsDue();
-		}
+		roundIsDue();
 	}
 
 	/**
 	 * Schedule the first round after this process has released the lock. Asking at once
 	 * would only delay the waiting processes, so this process joins their queue, and
-	 * waits until it is next. The replies of the masters count as announcements.
+	 * waits until it is next. The replies of the masters count as announcements. If it
+	 * has recently met a foreign holder, it backs off instead, to let that one have a
+	 * turn.
 	 * @param release completes when the masters have confirmed the release
 	 * @param longest the maximum pause before the round
 	 */
-	public void beginAfter(CompletableFuture<?> release, Duration longest) {
-		if (this.announcements.hadForeignHolder(this.keys)) {
-			begin(longest);
-			return;
-		}
+	public void beginAfter(CompletableFuture<?> release, LockRequest request, Duration longest) {
 		this.announcements.register(this.keys, this);
-		this.precedingRelease = release;
 		setDeadline(POLL_INTERVAL);
-		joinQueues();
-		awaitDeadline(longest);
-	}
-
-	private void joinQueues() {
-		LockRequest place = this.request.get();
-		this.quorum.masters().forEach((master) -> master.joinQueues(place, (ahead) -> joined(master, ahead)));
+		this.quorum.masters().forEach((master) -> master.joinQueues(request, (ahead) -> joined(master, ahead)));
+		if (this.announcements.hadForeignHolder(this.keys)) {
+			backOff(Durations.min(this.quorum.nodeTimeout(), longest));
+		}
+		else {
+			this.precedingRelease = release;
+			awaitDeadline(longest);
+		}
 	}
 
 	private void joined(Master master, @Nullable Integer ahead) {

@@ -60,8 +60,7 @@
  * names the same holder: four, or more while it evicts crashed processes. Otherwise, all
  * contenders could fail on a free lock.
  * <li>A <b>foreign holder</b>, such as Redisson, ignores the queue. A caller that waits
- * for one listens to all releases. Later callers pause in the queue, to let it have a
- * turn.
+ * for one listens to all releases. Its process then pauses after each batch.
  * </ul>
  * Round, owner, lease and fencing token are needed for any lock, contended or not. They
  * are explained in {@link io.github.redlock.quorum}.

@@ -288,18 +288,29 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	@Test
-	void pausesBeforeTheFirstRoundForTenSecondsAfterAForeignHolder() {
+	void pausesAfterABatchIfItHasMetAForeignHolder() {
+		meetForeignHolder();
+		rejoin();
+		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT);
+		this.nodes.forEach((node) -> node.ahead.complete(0));
+		assertThat(this.asked).isZero();
+		rejoin(NODE_TIMEOUT.dividedBy(2));
+		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT.dividedBy(2));
+	}
+
+	@Test
+	void forgetsAForeignHolderAfterTenSeconds() {
+		meetForeignHolder();
+		this.nanos += Duration.ofSeconds(10).toNanos();
+		rejoin();
+		this.nodes.forEach((node) -> node.ahead.complete(0));
+		assertThat(this.asked).isOne();
+	}
+
+	private void meetForeignHolder() {
 		RetrySchedule waiting = refused();
 		waiting.awaitTurn(LONG, List.of(), true);
 		waiting.end();
-		schedule().begin(LONG);
-		assertThat(this.asked).isZero();
-		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT);
-		schedule().begin(NODE_TIMEOUT.dividedBy(2));
-		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT.dividedBy(2));
-		this.nanos += Duration.ofSeconds(10).toNanos();
-		schedule().begin(LONG);
-		assertThat(this.asked).isOne();
 	}
 
 	@Test
@@ -330,7 +341,11 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	private void rejoin() {
-		schedule().beginAfter(new CompletableFuture<>(), LONG);
+		rejoin(LONG);
+	}
+
+	private void rejoin(Duration longest) {
+		schedule().beginAfter(new CompletableFuture<>(), new LockRequest(KEYS, "this", LONG).withTicket(1), longest);
 	}
 
 	@Test
@@ -362,14 +377,14 @@ class WaitingBetweenRoundsTests implements Clocks {
 
 	private RetrySchedule begun() {
 		RetrySchedule schedule = schedule();
-		schedule.begin(Duration.ZERO);
+		schedule.begin();
 		this.asked = 0;
 		return schedule;
 	}
 
 	private RetrySchedule schedule() {
-		return new RetrySchedule(this.quorum, this.announcements, new Random(1), KEYS,
-				() -> new LockRequest(KEYS, "this", LONG).withTicket(1), () -> this.asked++, () -> this.announced++);
+		return new RetrySchedule(this.quorum, this.announcements, new Random(1), KEYS, () -> this.asked++,
+				() -> this.announced++);
 	}
 
 	private RetrySchedule waiting() {
