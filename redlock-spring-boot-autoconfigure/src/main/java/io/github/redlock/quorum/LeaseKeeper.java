@@ -275,9 +275,13 @@ final class LeaseKeeper {
 		if (work.isDone()) {
 			return releaseNow(minimum);
 		}
-		Duration longest = this.lease.grant().remainingAt(this.quorum.clocks().now());
+		Moment closed = this.quorum.clocks().now();
+		Duration longest = this.lease.grant().remainingAt(closed);
 		work.thenRun(this.quorum.loop().schedule(() -> work.complete(null), longest)::cancel);
-		return work.thenCompose((ended) -> this.quorum.loop().submitRelease(() -> releaseNow(minimum)));
+		CompletableFuture<Void> deferred = work.thenCompose((ended) -> this.quorum.loop()
+			.submitRelease(() -> releaseNow(minimum.minusNanos(this.quorum.clocks().nanoTime() - closed.nanos()))));
+		// the caller must learn of a loss at once
+		return this.lease.isLost() ? Futures.done() : deferred;
 	}
 
 	private CompletableFuture<Void> releaseNow(Duration minimum) {

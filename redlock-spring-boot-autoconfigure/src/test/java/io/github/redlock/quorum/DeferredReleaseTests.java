@@ -106,6 +106,31 @@ class DeferredReleaseTests {
 		assertThat(this.world.holder("a")).isNull();
 	}
 
+	@Test
+	void timeOfTheWorkCountsTowardsTheMinimumHoldTime() {
+		Duration atLeast = Duration.ofSeconds(3);
+		Lease lease = this.process.acquireAsync(List.of("a"), OPTIONS.withAtLeast(atLeast)).join();
+		lease.deferRelease(this.work);
+		lease.closeAsync();
+		this.world.run(atLeast.dividedBy(2));
+		this.work.complete(null);
+		this.world.run(atLeast.dividedBy(2).minus(MOMENT));
+		assertThat(this.world.holder("a")).isNotNull();
+		this.world.run(MOMENT.multipliedBy(2));
+		assertThat(this.world.holder("a")).isNull();
+	}
+
+	@Test
+	void closingALostLeaseDoesNotWaitButItsRemainingLocksDo() {
+		Lease lease = acquire(this.process).join();
+		lease.deferRelease(this.work);
+		((HeldLease) lease).lose();
+		assertThat(lease.closeAsync()).isCompleted();
+		assertThat(this.world.holder("a")).isNotNull();
+		this.work.complete(null);
+		assertThat(this.world.holder("a")).isNull();
+	}
+
 	private static CompletableFuture<Lease> acquire(QuorumLocks process) {
 		return process.acquireAsync(List.of("a"), OPTIONS);
 	}
