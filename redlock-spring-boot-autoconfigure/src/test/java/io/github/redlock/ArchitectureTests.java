@@ -160,10 +160,11 @@ class ArchitectureTests {
 	}
 
 	@Test
-	void onlyOneClassDependsOnReactor() {
+	void onlyTheReactiveExecutionAndItsTransactionsDependOnReactor() {
 		ArchRuleDefinition.noClasses()
 			.that()
-			.haveNameNotMatching(ROOT + ".interceptor.ReactiveExecution.*")
+			.haveNameNotMatching(
+					ROOT + ".interceptor.(ReactiveExecution|transaction.ReactiveTransactionPostProcessor).*")
 			.should()
 			.dependOnClassesThat()
 			.resideInAnyPackage("reactor..", "org.reactivestreams..", "io.reactivex..", "kotlin..", "kotlinx..")

@@ -30,6 +30,7 @@ import io.github.redlock.interceptor.RedLockedInterceptor;
 import io.github.redlock.interceptor.WovenMethodsChecker;
 import io.github.redlock.interceptor.transaction.CommitGuard;
 import io.github.redlock.interceptor.transaction.CommitPhase;
+import io.github.redlock.interceptor.transaction.ReactiveTransactionPostProcessor;
 import io.github.redlock.interceptor.transaction.TransactionAwareMethodExecutor;
 import io.github.redlock.interceptor.transaction.TransactionListenerRegistrar;
 import io.github.redlock.memory.InMemoryMasters;
@@ -275,6 +276,13 @@ public final class RedLockAutoConfiguration {
 		@Conditional(BoundPropertyCondition.OnCommitGuard.class)
 		static TransactionListenerRegistrar redLockCommitGuardRegistrar() {
 			return new TransactionListenerRegistrar(new CommitGuard());
+		}
+
+		@Bean
+		@Conditional(BoundPropertyCondition.OnCommitGuard.class)
+		@ConditionalOnClass(name = "reactor.core.publisher.Flux")
+		static ReactiveTransactionPostProcessor redLockReactiveTransactions() {
+			return new ReactiveTransactionPostProcessor();
 		}
 
 		@Bean

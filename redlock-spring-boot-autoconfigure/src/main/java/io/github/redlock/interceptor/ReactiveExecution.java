@@ -37,8 +37,8 @@ import org.springframework.core.ReactiveAdapter;
 
 /**
  * Runs a method that returns a reactive type, or a Kotlin suspending function, which
- * Spring's proxies adapt. Each subscription acquires the lock. This is the only class
- * that requires Reactor.
+ * Spring's proxies adapt. Each subscription acquires the lock. This is the only class of
+ * this package that requires Reactor.
  */
 final class ReactiveExecution implements Execution {
 

@@ -16,13 +16,16 @@
 
 package io.github.redlock.interceptor.transaction;
 
+import java.time.Duration;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 
 import io.github.redlock.Lease;
@@ -49,14 +52,43 @@ import org.springframework.transaction.TransactionExecutionListener;
  */
 public final class CommitGuard implements TransactionExecutionListener {
 
-	private static final Executor nextPoll = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS,
-			Runnable::run);
+	private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+	private static final Executor nextPoll = CompletableFuture.delayedExecutor(POLL_INTERVAL.toMillis(),
+			TimeUnit.MILLISECONDS, Runnable::run);
+
+	/** The scope of the next transaction, if it is not that of the thread. */
+	private static final ThreadLocal<@Nullable LeaseScope> nextScope = new ThreadLocal<>();
 
 	private final Map<TransactionExecution, Leases> begunUnder = Collections.synchronizedMap(new WeakHashMap<>());
 
-	// recorded here, since a reactive transaction may begin on another thread
+	/**
+	 * Attribute the first transaction that an action begins to a scope. The action itself
+	 * runs outside that scope, since it may also continue the work of other subscribers.
+	 * @param scope the scope in the Reactor context
+	 * @param action subscribes to the transaction
+	 */
+	static void beginUnder(LeaseScope scope, Runnable action) {
+		nextScope.set(scope);
+		try {
+			action.run();
+		}
+		finally {
+			nextScope.remove();
+		}
+	}
+
+	// recorded here, since a reactive transaction may continue on another thread
 	@Override
 	public void beforeBegin(TransactionExecution transaction) {
+		LeaseScope scope = nextScope.get();
+		nextScope.remove();
+		try (LeaseScope resumed = (scope != null) ? LeaseScope.resume(scope) : null) {
+			recordLeases(transaction);
+		}
+	}
+
+	private void recordLeases(TransactionExecution transaction) {
 		Leases leases = new Leases(LeaseScope.requiredLeases(), LeaseScope.openLeases(), new CompletableFuture<>());
 		if (!leases.open.isEmpty()) {
 			this.begunUnder.put(transaction, leases);
@@ -70,7 +102,7 @@ public final class CommitGuard implements TransactionExecutionListener {
 			// first, so that a concurrent release either waits or fails the check
 			if (transaction instanceof ReactiveTransaction) {
 				leases.open.forEach((lease) -> lease.deferRelease(leases.transactionEnded));
-				pollForEnd(transaction, leases);
+				pollForEnd(transaction, leases, Duration.ZERO);
 			}
 			check(transaction, leases.required, Lease::isValid);
 			check(transaction, leases.open, (lease) -> !lease.isLost());
@@ -102,14 +134,20 @@ public final class CommitGuard implements TransactionExecutionListener {
 		}
 	}
 
-	// Spring skips the listeners if a synchronization fails after the commit
-	private void pollForEnd(TransactionExecution transaction, Leases leases) {
-		boolean held = leases.open.stream().anyMatch(Lease::isValid);
-		if (transaction.isCompleted()) {
+	/**
+	 * Notice the end of a commit even if Spring skips the listeners, as it does when a
+	 * synchronization fails or the surrounding transaction is cancelled.
+	 * @param left how long the release of leases that are closed by now may still wait
+	 */
+	private void pollForEnd(TransactionExecution transaction, Leases leases, Duration left) {
+		Duration longest = leases.open.stream()
+			.map(Lease::remaining)
+			.reduce(left, BinaryOperator.maxBy(Comparator.naturalOrder()));
+		if (transaction.isCompleted() || longest.isZero()) {
 			ended(transaction);
 		}
-		else if (held) {
-			nextPoll.execute(() -> pollForEnd(transaction, leases));
+		else {
+			nextPoll.execute(() -> pollForEnd(transaction, leases, longest.minus(POLL_INTERVAL)));
 		}
 	}
 

@@ -45,6 +45,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.r2dbc.connection.R2dbcTransactionManager;
 import org.springframework.r2dbc.core.DatabaseClient;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.reactive.GenericReactiveTransaction;
 import org.springframework.transaction.reactive.TransactionSynchronization;
@@ -88,6 +89,16 @@ class CancelledCommitTests {
 							.toFuture()),
 				Named.of("nested with another key",
 						(counter) -> counter.locked(counter::incrementUnderAnotherKey).toFuture()),
+				Named.of("later in the chain",
+						(counter) -> counter
+							.locked(() -> counter.incrementWithoutLock().subscribeOn(Schedulers.parallel()))
+							.toFuture()),
+				Named.of("Flux later in the chain",
+						(counter) -> counter.locked(
+								() -> counter.incrementAsFluxWithoutLock().subscribeOn(Schedulers.parallel()).then())
+							.toFuture()),
+				Named.of("inside another transaction",
+						(counter) -> counter.inTransaction(counter.incrementInNewTransaction()).toFuture()),
 				Named.of("future", (counter) -> counter.lockedFuture(counter::incrementWithoutLock)));
 	}
 
@@ -111,6 +122,26 @@ class CancelledCommitTests {
 			assertThat(this.transactions.commitBegun).succeedsWithin(SOON);
 			assertNextHolderSeesTheCommit(counter);
 			assertThat(first).failsWithin(SOON);
+		});
+	}
+
+	@Test
+	void transactionLaterInTheChainIsRolledBackIfTheLockIsLost() {
+		this.transactions.mayCommit.complete(true);
+		run((counter) -> {
+			Mono<Void> late = counter
+				.lockedBriefly(Mono.delay(Duration.ofMillis(600)).then(counter.incrementWithoutLock()));
+			assertThat(late.toFuture()).failsWithin(SOON).withThrowableThat().withMessageContaining("is rolled back");
+			assertThat(counter.read().block()).isZero();
+		});
+	}
+
+	@Test
+	void transactionAfterTheLockedMethodIsNotGuarded() {
+		this.transactions.mayCommit.complete(true);
+		run((counter) -> {
+			counter.locked(Mono::empty).then(counter.incrementWithoutLock()).block(SOON);
+			assertThat(counter.read().block()).isOne();
 		});
 	}
 
@@ -198,6 +229,27 @@ class CancelledCommitTests {
 		@Transactional
 		Mono<Void> incrementUnderAnotherKey() {
 			return incrementWithoutLock();
+		}
+
+		@RedLocked(name = "brief", maxHold = "500ms")
+		Mono<Void> lockedBriefly(Mono<Void> work) {
+			return work;
+		}
+
+		@RedLocked(name = "counter", lease = "30s")
+		@Transactional(propagation = Propagation.REQUIRES_NEW)
+		Mono<Void> incrementInNewTransaction() {
+			return incrementWithoutLock();
+		}
+
+		@Transactional
+		Mono<Void> inTransaction(Mono<Void> work) {
+			return work;
+		}
+
+		@Transactional
+		Flux<Void> incrementAsFluxWithoutLock() {
+			return incrementWithoutLock().flux();
 		}
 
 		@Transactional
