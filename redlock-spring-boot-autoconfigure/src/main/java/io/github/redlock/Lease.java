@@ -156,9 +156,8 @@ public interface Lease extends AutoCloseable {
 	/**
 	 * Keep the lock until some work has ended, even if the lease is closed before. Use
 	 * this for work that a cancellation cannot stop. Closing still makes the lease
-	 * invalid at once, and the release waits no longer than the time that remained then.
-	 * To be sure that the lease was not closed before, check {@link #isValid()}
-	 * afterwards.
+	 * invalid at once. The release then waits at most for its {@link #remaining()} time.
+	 * This method has no effect on a closed lease, so check {@link #isValid()} after it.
 	 * @param work completes, normally or not, when the work has ended; it must not be the
 	 * stage that is cancelled
 	 */
@@ -174,8 +173,8 @@ public interface Lease extends AutoCloseable {
 
 	/**
 	 * Release the lock without blocking. Closing the lease again has no effect.
-	 * @return a future that completes when {@link #close()} would return, never
-	 * exceptionally
+	 * @return a future that completes when {@link #close()} would return, or after a
+	 * {@linkplain #deferRelease deferred} release; it never fails
 	 */
 	CompletableFuture<Void> closeAsync();
 

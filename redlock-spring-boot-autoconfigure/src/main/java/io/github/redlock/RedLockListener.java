@@ -53,7 +53,8 @@ public interface RedLockListener {
 
 	/**
 	 * A lock was released. If it is passed on to another caller in this process,
-	 * {@link #acquired} may be called first.
+	 * {@link #acquired} may be called first. The masters may keep it for longer, because
+	 * of {@code atLeast} or {@link Lease#deferRelease}.
 	 * @param lease the closed lease
 	 */
 	default void released(Lease lease) {

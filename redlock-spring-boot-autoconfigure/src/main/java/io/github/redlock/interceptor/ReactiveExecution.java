@@ -133,7 +133,9 @@ final class ReactiveExecution implements Execution {
 		try (LeaseScope scope = LeaseScope.openAsync(List.of(), callerScope)) {
 			Object result = call.handle(refusal);
 			Flux<Object> work = (result != null) ? publisher(call, result) : Flux.empty();
-			return (callerScope != null) ? work.contextWrite(Context.of(LeaseScope.class, callerScope)) : work;
+			// a caller without a context may release its leases before the fallback ends
+			return work.contextWrite((context) -> (callerScope == null || context.hasKey(LeaseScope.class)) ? context
+					: context.put(LeaseScope.class, scope));
 		}
 		catch (Exception ex) {
 			return Flux.error(ex);

@@ -268,7 +268,8 @@ final class LeaseKeeper {
 	 * in this process. Further calls change nothing.
 	 * @param minimum for how long the masters must still keep the lock
 	 * @return a future that completes once a majority has confirmed or all masters have
-	 * answered, and immediately if the masters keep the lock
+	 * answered, and immediately if the masters keep the lock or a lost lease has pending
+	 * work
 	 */
 	CompletableFuture<Void> release(Duration minimum) {
 		CompletableFuture<Void> work = this.pendingWork;
@@ -276,11 +277,11 @@ final class LeaseKeeper {
 			return releaseNow(minimum);
 		}
 		Moment closed = this.quorum.clocks().now();
-		Duration longest = this.lease.grant().remainingAt(closed);
+		Duration longest = this.lease.options()
+			.limitToMaxHold(this.lease.grant().remainingAt(closed), this.lease.age());
 		work.thenRun(this.quorum.loop().schedule(() -> work.complete(null), longest)::cancel);
 		CompletableFuture<Void> deferred = work.thenCompose((ended) -> this.quorum.loop()
 			.submitRelease(() -> releaseNow(minimum.minusNanos(this.quorum.clocks().nanoTime() - closed.nanos()))));
-		// the caller must learn of a loss at once
 		return this.lease.isLost() ? Futures.done() : deferred;
 	}
 

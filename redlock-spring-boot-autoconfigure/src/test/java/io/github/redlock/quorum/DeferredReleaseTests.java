@@ -121,6 +121,16 @@ class DeferredReleaseTests {
 	}
 
 	@Test
+	void workDoesNotKeepTheLockBeyondAShortenedMaximum() {
+		Lease lease = acquire(this.process).join();
+		lease.holdBetween(Duration.ZERO, Duration.ofSeconds(1));
+		lease.deferRelease(this.work);
+		lease.closeAsync();
+		this.world.run(Duration.ofSeconds(1).plus(MOMENT));
+		assertThat(this.world.holder("a")).isNull();
+	}
+
+	@Test
 	void closingALostLeaseDoesNotWaitButItsRemainingLocksDo() {
 		Lease lease = acquire(this.process).join();
 		lease.deferRelease(this.work);

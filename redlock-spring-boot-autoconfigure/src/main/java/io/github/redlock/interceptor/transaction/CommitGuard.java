@@ -45,8 +45,9 @@ import org.springframework.transaction.TransactionExecutionListener;
  * The lease is checked immediately before the commit. The guard does not detect a process
  * pause after this check, or a commit that takes longer than the remaining lease.
  * <p>
- * Spring completes a reactive commit even if its subscriber has cancelled, which closes
- * the leases. So their release is {@linkplain Lease#deferRelease deferred} until then.
+ * A cancellation closes the leases, but does not stop a reactive commit. The guard
+ * therefore {@linkplain Lease#deferRelease defers} their release until the commit has
+ * ended.
  *
  * @since 0.1.0
  */
@@ -74,15 +75,23 @@ public final class CommitGuard implements TransactionExecutionListener {
 			action.run();
 		}
 		finally {
-			nextScope.remove();
+			forgetScope();
 		}
+	}
+
+	/**
+	 * Attribute no further transaction on this thread to the scope of
+	 * {@link #beginUnder}.
+	 */
+	static void forgetScope() {
+		nextScope.remove();
 	}
 
 	// recorded here, since a reactive transaction may continue on another thread
 	@Override
 	public void beforeBegin(TransactionExecution transaction) {
 		LeaseScope scope = nextScope.get();
-		nextScope.remove();
+		forgetScope();
 		try (LeaseScope resumed = (scope != null) ? LeaseScope.resume(scope) : null) {
 			recordLeases(transaction);
 		}
@@ -137,7 +146,8 @@ public final class CommitGuard implements TransactionExecutionListener {
 	/**
 	 * Notice the end of a commit even if Spring skips the listeners, as it does when a
 	 * synchronization fails or the surrounding transaction is cancelled.
-	 * @param left how long the release of leases that are closed by now may still wait
+	 * @param left the time that the leases had left at the last poll, less its interval;
+	 * a closed lease reports none
 	 */
 	private void pollForEnd(TransactionExecution transaction, Leases leases, Duration left) {
 		Duration longest = leases.open.stream()

@@ -73,7 +73,7 @@ public final class ReactiveTransactionPostProcessor implements BeanPostProcessor
 				Pointcut both = new ComposablePointcut(new MethodsWithContext())
 					.intersection(transactional.getPointcut());
 				if (AopUtils.canApply(both, AopUtils.getTargetClass(proxy))) {
-					proxy.addAdvisor(proxy.indexOf(advisor), new DefaultPointcutAdvisor(both, new ContextReader()));
+					proxy.addAdvisor(proxy.indexOf(advisor), new DefaultPointcutAdvisor(both, new ScopeRelay()));
 				}
 			}
 		}
@@ -95,10 +95,10 @@ public final class ReactiveTransactionPostProcessor implements BeanPostProcessor
 	}
 
 	/**
-	 * Passes the leases of each subscriber on. Suspending functions return publishers
-	 * here.
+	 * Passes the leases of each subscriber to the guard. Suspending functions return
+	 * publishers here.
 	 */
-	private static final class ContextReader implements MethodInterceptor {
+	private static final class ScopeRelay implements MethodInterceptor {
 
 		@Override
 		public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
@@ -121,9 +121,12 @@ public final class ReactiveTransactionPostProcessor implements BeanPostProcessor
 
 		private static <T> Publisher<T> guarded(Publisher<T> transaction, ContextView context) {
 			LeaseScope scope = context.getOrDefault(LeaseScope.class, null);
-			return (scope != null)
-					? (subscriber) -> CommitGuard.beginUnder(scope, () -> transaction.subscribe(subscriber))
-					: transaction;
+			if (scope == null) {
+				return transaction;
+			}
+			// a method may begin no transaction, and emit to operators outside the lock
+			Flux<T> signals = Flux.from(transaction).doOnEach((signal) -> CommitGuard.forgetScope());
+			return (subscriber) -> CommitGuard.beginUnder(scope, () -> signals.subscribe(subscriber));
 		}
 
 	}

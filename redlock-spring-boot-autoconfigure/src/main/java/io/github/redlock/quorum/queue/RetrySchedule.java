@@ -135,9 +135,9 @@ public final class RetrySchedule {
 	/**
 	 * Schedule the first round after this process has released the lock. Asking at once
 	 * would only delay the waiting processes, so this process joins their queue, and
-	 * waits until it is next. The replies of the masters count as announcements. If it
-	 * has recently met a foreign holder, it backs off instead, to let that one have a
-	 * turn.
+	 * waits until it is next. The replies of the masters count as announcements. After a
+	 * recent foreign holder, it also joins the queue, but waits for one node timeout, so
+	 * that the foreign client can acquire the lock.
 	 * @param release completes when the masters have confirmed the release
 	 * @param longest the maximum pause before the round
 	 */

@@ -24,6 +24,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import io.github.redlock.Lease;
 import io.github.redlock.RedLockClient;
 import io.github.redlock.RedLocked;
 import io.github.redlock.autoconfigure.RedLockAutoConfiguration;
@@ -54,11 +55,11 @@ import org.springframework.transaction.reactive.TransactionSynchronizationManage
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for callers that stop waiting while a reactive transaction commits. Spring
- * completes the commit nevertheless, so the lock must outlast the caller.
+ * Tests for transactions in the reactive chain of a locked method. Spring completes a
+ * commit even if the caller has cancelled, so the lock must outlast the caller.
  */
 @EmbeddedRedLock
-class CancelledCommitTests {
+class ReactiveChainTests {
 
 	/** Much shorter than the lease, after which the lock would be free in any case. */
 	private static final Duration SOON = Duration.ofSeconds(8);
@@ -70,7 +71,7 @@ class CancelledCommitTests {
 
 	private final ApplicationContextRunner contexts;
 
-	CancelledCommitTests(RedisMasters masters) {
+	ReactiveChainTests(RedisMasters masters) {
 		DatabaseClient database = DatabaseClient.create(this.connections);
 		database.sql("create table counter (n int); insert into counter values (0)").then().block();
 		this.contexts = new ApplicationContextRunner()
@@ -141,6 +142,44 @@ class CancelledCommitTests {
 		this.transactions.mayCommit.complete(true);
 		run((counter) -> {
 			counter.locked(Mono::empty).then(counter.incrementWithoutLock()).block(SOON);
+			assertThat(counter.read().block()).isOne();
+		});
+	}
+
+	@Test
+	void transactionForAnElementIsNotGuardedByTheLockOfItsSource() {
+		this.transactions.mayCommit.complete(true);
+		run((counter) -> {
+			CompletableFuture<Boolean> released = new CompletableFuture<>();
+			counter.elementWithoutTransaction()
+				.doOnComplete(() -> released.complete(true))
+				.flatMap((element) -> counter
+					.inTransaction(Mono.fromFuture(released).then(counter.incrementWithoutLock())))
+				.blockLast(SOON);
+			assertThat(counter.read().block()).isOne();
+		});
+	}
+
+	@Test
+	void transactionOfAFallbackOutlivesTheLockOfABlockingCaller() {
+		this.transactions.mayCommit.complete(true);
+		this.contexts.run((context) -> {
+			Counter counter = context.getBean(Counter.class);
+			RedLockClient redLock = context.getBean(RedLockClient.class);
+			CompletableFuture<Boolean> begun = new CompletableFuture<>();
+			CompletableFuture<Boolean> released = new CompletableFuture<>();
+			Mono<Void> fallback = counter.inTransaction(Mono.fromRunnable(() -> begun.complete(true))
+				.then(Mono.fromFuture(released))
+				.then(counter.incrementWithoutLock()));
+			try (Lease busy = redLock.lock("busy").acquire()) {
+				CompletableFuture<Void> result = redLock.lock("caller").call(() -> {
+					CompletableFuture<Void> started = counter.busy(fallback).toFuture();
+					assertThat(begun).succeedsWithin(SOON);
+					return started;
+				});
+				released.complete(true);
+				assertThat(result).succeedsWithin(SOON);
+			}
 			assertThat(counter.read().block()).isOne();
 		});
 	}
@@ -229,6 +268,21 @@ class CancelledCommitTests {
 		@Transactional
 		Mono<Void> incrementUnderAnotherKey() {
 			return incrementWithoutLock();
+		}
+
+		@RedLocked(name = "counter")
+		@Transactional(propagation = Propagation.SUPPORTS)
+		Flux<Integer> elementWithoutTransaction() {
+			return Flux.just(1);
+		}
+
+		@RedLocked(name = "busy", waitFor = "0s", fallback = "instead")
+		Mono<Void> busy(Mono<Void> fallback) {
+			return Mono.error(new AssertionError("the lock is busy"));
+		}
+
+		Mono<Void> instead(Mono<Void> fallback) {
+			return fallback;
 		}
 
 		@RedLocked(name = "brief", maxHold = "500ms")
