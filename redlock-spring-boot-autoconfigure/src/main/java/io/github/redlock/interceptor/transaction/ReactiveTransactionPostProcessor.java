@@ -17,6 +17,7 @@
 package io.github.redlock.interceptor.transaction;
 
 import java.lang.reflect.Method;
+import java.util.Arrays;
 import java.util.Set;
 
 import io.github.redlock.LeaseScope;
@@ -37,7 +38,7 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.ComposablePointcut;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcher;
-import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
@@ -51,7 +52,7 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
  *
  * @since 0.1.0
  */
-public final class ReactiveTransactionPostProcessor implements BeanPostProcessor {
+public final class ReactiveTransactionPostProcessor implements SmartInstantiationAwareBeanPostProcessor {
 
 	private static final String FLOW = "kotlinx.coroutines.flow.Flow";
 
@@ -59,11 +60,22 @@ public final class ReactiveTransactionPostProcessor implements BeanPostProcessor
 	@Override
 	public Object postProcessAfterInitialization(Object bean, String beanName) {
 		for (Object each = bean; each instanceof Advised proxy; each = AopProxyUtils.getSingletonTarget(each)) {
-			if (!proxy.isFrozen()) {
+			if (!proxy.isFrozen() && !isAdvised(proxy)) {
 				advise(proxy);
 			}
 		}
 		return bean;
+	}
+
+	// in a circular reference, the proxy is created here instead
+	@Override
+	public Object getEarlyBeanReference(Object bean, String beanName) {
+		return postProcessAfterInitialization(bean, beanName);
+	}
+
+	// a factory method may return the same proxy again and again
+	private static boolean isAdvised(Advised proxy) {
+		return Arrays.stream(proxy.getAdvisors()).map(Advisor::getAdvice).anyMatch(ScopeRelay.class::isInstance);
 	}
 
 	private static void advise(Advised proxy) {
@@ -122,9 +134,11 @@ public final class ReactiveTransactionPostProcessor implements BeanPostProcessor
 		private static <T> Publisher<T> guarded(Publisher<T> transaction, ContextView context) {
 			LeaseScope scope = context.getOrDefault(LeaseScope.class, null);
 			if (scope == null) {
+				// a method under a lock may have triggered this subscriber
+				CommitGuard.forgetScope();
 				return transaction;
 			}
-			// a method may begin no transaction, and emit to operators outside the lock
+			// a method that begins no transaction may emit to operators outside the lock
 			Flux<T> signals = Flux.from(transaction).doOnEach((signal) -> CommitGuard.forgetScope());
 			return (subscriber) -> CommitGuard.beginUnder(scope, () -> signals.subscribe(subscriber));
 		}

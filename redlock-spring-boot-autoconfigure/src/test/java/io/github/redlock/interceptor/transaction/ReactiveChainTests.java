@@ -40,6 +40,9 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Configuration;
@@ -185,6 +188,45 @@ class ReactiveChainTests {
 	}
 
 	@Test
+	void subscriberThatAJoinedTransactionTriggersIsNotGuarded() {
+		this.transactions.mayCommit.complete(true);
+		run((counter) -> {
+			CompletableFuture<Boolean> triggered = new CompletableFuture<>();
+			CompletableFuture<Boolean> released = new CompletableFuture<>();
+			CompletableFuture<Void> worker = Mono.fromFuture(triggered)
+				.then(counter.inTransaction(Mono.fromFuture(released).then(counter.incrementWithoutLock())))
+				.toFuture();
+			Mono<Void> joined = counter.inTransaction(Mono.fromRunnable(() -> triggered.complete(true)));
+			counter.locked(() -> counter.inTransaction(joined.subscribeOn(Schedulers.parallel()))).block(SOON);
+			released.complete(true);
+			assertThat(worker).succeedsWithin(SOON);
+		});
+	}
+
+	@Test
+	void beansInACircularReferenceAreGuarded() {
+		this.transactions.mayCommit.complete(true);
+		this.contexts.withAllowCircularReferences(true).withBean(SelfReferring.class).run((context) -> {
+			Counter counter = context.getBean(Counter.class);
+			Mono<Void> late = Mono.delay(Duration.ofMillis(600))
+				.then(context.getBean(SelfReferring.class).transaction());
+			assertThat(counter.lockedBriefly(late).toFuture()).failsWithin(SOON)
+				.withThrowableThat()
+				.withMessageContaining("is rolled back");
+		});
+	}
+
+	@Test
+	void proxyIsAdvisedOnlyOnce() {
+		this.contexts.run((context) -> {
+			Advised proxy = (Advised) context.getBean(Counter.class);
+			Advisor[] advisors = proxy.getAdvisors();
+			context.getBean(ReactiveTransactionPostProcessor.class).postProcessAfterInitialization(proxy, "alias");
+			assertThat(proxy.getAdvisors()).containsExactly(advisors);
+		});
+	}
+
+	@Test
 	void synchronizationThatFailsAfterTheCommitDoesNotKeepTheLock() {
 		this.transactions.mayCommit.complete(true);
 		this.contexts.run((context) -> {
@@ -230,6 +272,19 @@ class ReactiveChainTests {
 			this.commitBegun.complete(true);
 			return Mono.fromFuture(this.mayCommit, true)
 				.then(Mono.defer(() -> super.doCommit(synchronizations, status)));
+		}
+
+	}
+
+	static class SelfReferring {
+
+		@Autowired
+		void setSelf(SelfReferring self) {
+		}
+
+		@Transactional
+		Mono<Void> transaction() {
+			return Mono.empty();
 		}
 
 	}
