@@ -213,14 +213,18 @@ class WaitingTests extends TwoInstances {
 	}
 
 	@Test
-	void pauseLetsClientsThatDoNotQueueAcquireTheLockAgain() {
+	void pauseAfterABatchLetsClientsThatDoNotQueueAcquireTheLockAgain() {
 		probes().forEach((master) -> {
 			master.command("HSET", stored(this.key), "8743c9c0-0795-4907-87fd-6c719a6b4586:1", "1");
 			master.command("PEXPIRE", stored(this.key), "300");
 		});
-		this.one.lock(this.key).waitFor(MINUTE).acquire().close();
+		Lease lease = this.one.lock(this.key).waitFor(MINUTE).acquire();
+		CompletableFuture<Lease> successor = this.one.lock(this.key).waitFor(MINUTE).acquireAsync();
+		// queues behind the successor, which has therefore arrived
+		assertThat(this.one.lock(this.key).tryAcquire()).isEmpty();
 		long start = System.nanoTime();
-		this.one.lock(this.key).waitFor(MINUTE).acquire().close();
+		lease.close();
+		successor.join().close();
 		assertThat(since(start)).isGreaterThanOrEqualTo(NODE_TIMEOUT);
 	}
 
