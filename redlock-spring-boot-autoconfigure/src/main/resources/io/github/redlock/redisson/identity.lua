@@ -1,6 +1,6 @@
 -- Returns the run_id, the role, the maxmemory-policy, the number of replicas, whether there is an append-only file (0 or 1), and whether
 -- writes require a minimum number of replicas (0 or 1).
--- Unknown values are empty. Fails if the user may not use the keys (KEYS), the channels (ARGV) or the commands of the other scripts, or if
+-- Unknown values are empty. Fails if the user may not use the keys (KEYS), the channels (ARGV) or the commands of locks.lua, or if
 -- the server cannot execute a script for all keys, since it is a node of a cluster.
 
 -- Some commands are first needed when a lock is contended or renewed. Redis 7 and later can check them without executing them.
