@@ -105,21 +105,23 @@ final class Faults {
 	}
 
 	/**
-	 * Let a single process pause, have its clock set, and perhaps crash.
-	 * @param client the process
+	 * Let some processes pause and have their clocks set. They may also crash, all at
+	 * once, as if they shared a machine.
+	 * @param victims the processes
 	 */
-	void disturbOnly(SimulatedClient client) {
+	void disturbOnly(List<SimulatedClient> victims) {
 		this.world.after(this.world.between(0, 10 * this.pace), () -> {
 			if (this.ended) {
 				return;
 			}
-			if (!client.isPaused() && this.world.chance(0.05)) {
-				client.crash();
+			List<SimulatedClient> awake = victims.stream().filter((client) -> !client.isPaused()).toList();
+			if (this.world.chance(0.05)) {
+				awake.forEach(SimulatedClient::crash);
 			}
-			else if (!client.isPaused()) {
-				client.disturb();
+			else if (!awake.isEmpty()) {
+				any(awake).disturb();
 			}
-			disturbOnly(client);
+			disturbOnly(victims);
 		});
 	}
 

@@ -93,8 +93,7 @@ final class Promises {
 	/** How often the masters have granted a lock to each process. */
 	private final Map<String, Integer> shares = new HashMap<>();
 
-	/** By key, the processes that wait for it. */
-	private final Map<String, Map<String, Queued>> queued = new HashMap<>();
+	private final Overtakings overtakings;
 
 	/** By their name in the queues, while L4 is checked. */
 	private final Map<String, SimulatedClient> processes = new HashMap<>();
@@ -134,6 +133,7 @@ final class Promises {
 		this.habits = habits;
 		this.world = world;
 		this.masters = masters;
+		this.overtakings = new Overtakings(world);
 		this.freeSince = world.now();
 	}
 
@@ -331,9 +331,7 @@ final class Promises {
 	 */
 	void queued(LockRequest request, SimulatedMaster master) {
 		if (checksOrder()) {
-			request.keys()
-				.forEach((key) -> queue(key).computeIfAbsent(request.process(), (absent) -> new Queued()).masters
-					.add(master));
+			this.overtakings.queued(this.processes.get(request.process()), request, master);
 		}
 	}
 
@@ -344,28 +342,22 @@ final class Promises {
 	 */
 	void left(LockRequest request, SimulatedMaster master) {
 		if (checksOrder()) {
-			request.keys().forEach((key) -> queue(key).computeIfPresent(request.process(), (same, waiting) -> {
-				waiting.masters.remove(master);
-				waiting.others.clear();
-				return waiting;
-			}));
+			this.overtakings.left(request, master);
 		}
 	}
 
-	private Map<String, Queued> queue(String key) {
-		return this.queued.computeIfAbsent(key, (absent) -> new HashMap<>());
-	}
-
-	// a process that pauses may miss its reservation
-	private void overtakes(String process, String key) {
-		queue(key).remove(process);
-		queue(key).forEach((other, waiting) -> {
-			if (waiting.masters.size() >= QuorumSettings.majorityOf(this.masters.size())
-					&& !this.processes.get(other).hasPaused()) {
-				require(waiting.others.merge(process, 1, Integer::sum) <= MAX_OVERTAKINGS,
-						"a process was overtaken more than twice by the same one (L4)");
-			}
-		});
+	/**
+	 * Record that a caller requests a lock.
+	 * @param client its process
+	 * @param keys the keys
+	 * @return the caller, which is ignored unless the setting checks the order
+	 */
+	Overtakings.Caller calls(SimulatedClient client, List<String> keys) {
+		Overtakings.Caller caller = new Overtakings.Caller(client, keys, this.world.now());
+		if (checksOrder()) {
+			this.overtakings.arrived(caller);
+		}
+		return caller;
 	}
 
 	void requests(SimulatedClient client, LockRequest request) {
@@ -402,7 +394,8 @@ final class Promises {
 		LockRequest request = lease.grant().round().request();
 		if (this.rounds.add(lease.grant().round()) && checksOrder()) {
 			this.shares.merge(request.process(), 1, Integer::sum);
-			request.keys().forEach((key) -> overtakes(request.process(), key));
+			require(this.overtakings.won(client, request) <= MAX_OVERTAKINGS,
+					"a process was overtaken more than twice by the same one (L4)");
 		}
 		long age = client.trueTime() - this.asked.getOrDefault(request.owner(), Long.MIN_VALUE / 2);
 		boolean misjudged = client.mayMisjudge(lease);
@@ -437,9 +430,10 @@ final class Promises {
 		this.lastDistance = next.distance();
 	}
 
-	void closing(HeldLease lease, Duration atLeast) {
+	void closing(Overtakings.Caller caller, HeldLease lease, Duration atLeast) {
 		this.open.remove(lease);
 		this.freeSince = this.world.now() + Math.max(0, atLeast.minus(lease.age()).toNanos());
+		caller.leavesAt(this.freeSince);
 	}
 
 	/**
@@ -516,19 +510,6 @@ final class Promises {
 	 * @param at the true time at which it was abandoned
 	 */
 	private record Abandoned(SimulatedClient by, long at) {
-
-	}
-
-	/**
-	 * A waiting process.
-	 */
-	private static final class Queued {
-
-		/** The masters that have it in their queue. */
-		private final Set<SimulatedMaster> masters = new HashSet<>();
-
-		/** How often each other process has acquired the lock since. */
-		private final Map<String, Integer> others = new HashMap<>();
 
 	}
 

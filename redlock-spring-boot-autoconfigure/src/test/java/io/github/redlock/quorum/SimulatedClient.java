@@ -437,6 +437,7 @@ final class SimulatedClient implements Clocks, Timer {
 		LockOptions actual = (this.bug == PlantedBug.LONG_WAIT) ? withLongerWait(options) : options;
 		this.requestTimes.put(keys, trueTime());
 		long begun = trueTime() - this.pausedNanos;
+		Overtakings.Caller caller = promises().calls(this, keys);
 		CompletableFuture<Lease> future = this.locks.acquireAsync(keys, actual);
 		if (habits.cancel()) {
 			after(this.world.between(0, 100 * MILLIS), () -> future.cancel(false));
@@ -445,13 +446,15 @@ final class SimulatedClient implements Clocks, Timer {
 			boolean ran = this.runs;
 			this.runs = false;
 			promises().waited(trueTime() - this.pausedNanos - begun, options.waitFor());
+			caller.stopsWaiting();
 			if (failure != null) {
+				caller.leavesAt(trueTime());
 				promises().failed(failure);
 				next();
 			}
 			else {
 				promises().granted(this, (HeldLease) lease);
-				after(habits.work(options.lease()), () -> close((HeldLease) lease, options.atLeast()));
+				after(habits.work(options.lease()), () -> close(caller, (HeldLease) lease, options.atLeast()));
 			}
 			this.runs = ran;
 		});
@@ -462,8 +465,8 @@ final class SimulatedClient implements Clocks, Timer {
 				options.maxHold(), options.name());
 	}
 
-	private void close(HeldLease lease, Duration atLeast) {
-		promises().closing(lease, atLeast);
+	private void close(Overtakings.Caller caller, HeldLease lease, Duration atLeast) {
+		promises().closing(caller, lease, atLeast);
 		boolean valid = lease.isValid();
 		lease.beginClose();
 		// the lease may have expired during a pause in between

@@ -568,6 +568,9 @@ final class SimulatedMaster {
 	}
 
 	int joinQueues(LockRequest request) {
+		if (this.bug == PlantedBug.WAITS_OUTSIDE_THE_QUEUE) {
+			return this.table.waiting(request.keys().get(0)).size();
+		}
 		int ahead = this.table.joinQueues(request);
 		this.promises.queued(request, this);
 		return ahead;

@@ -167,7 +167,7 @@ final class Simulation {
 			this.faults.makeClockErratic();
 		}
 		if (this.setting == Setting.MIXED) {
-			this.faults.disturbOnly(this.clients.get(0));
+			this.faults.disturbOnly(this.clients.subList(0, Math.max(1, this.clients.size() - 2)));
 			new ForeignContender(this.world, this, this.masters).work();
 		}
 		if (this.setting == Setting.BROKEN_LOCKS) {
@@ -267,8 +267,8 @@ final class Simulation {
 		DISTANT,
 
 		/**
-		 * Callers request one key or both, ask once, or cancel. One process pauses or
-		 * crashes, and another client ignores the queues. No master fails.
+		 * Callers request one key or both, ask once, or cancel. Some processes pause or
+		 * crash, and another client ignores the queues. No master fails.
 		 */
 		MIXED,
 
