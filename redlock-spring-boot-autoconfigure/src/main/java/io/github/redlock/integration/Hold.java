@@ -39,6 +39,9 @@ final class Hold {
 	private int count = 1;
 
 	// guarded by this
+	private boolean lossReported;
+
+	// guarded by this
 	private boolean interrupted;
 
 	// guarded by this
@@ -56,7 +59,7 @@ final class Hold {
 	}
 
 	void interruptWhenLost() {
-		this.lease.onLost(this::interrupt);
+		this.lease.onLost(this::interruptOnce);
 	}
 
 	Lease lease() {
@@ -97,8 +100,9 @@ final class Hold {
 		return this.count == 0;
 	}
 
-	private synchronized void interrupt() {
-		if (!this.ended) {
+	synchronized void interruptOnce() {
+		if (!this.ended && !this.lossReported) {
+			this.lossReported = true;
 			this.interrupted = !this.thread.isInterrupted();
 			this.thread.interrupt();
 		}

@@ -36,8 +36,8 @@ import org.springframework.util.ClassUtils;
  * <li>Locks are renewed while the process lives, unless the registry has an
  * expiration.</li>
  * <li>If a lock is lost, the thread that holds it is interrupted. A
- * {@code LockRegistryLeaderInitiator} therefore steps down before another instance can
- * become the leader.</li>
+ * {@code LockRegistryLeaderInitiator} then steps down. Another instance may become the
+ * leader before {@code onRevoked} has returned.</li>
  * <li>Locks are not cached, so {@link #expireUnusedOlderThan} does nothing.</li>
  * </ul>
  * Locks are reentrant for the threads of one registry. Registries with the same key

@@ -110,7 +110,7 @@ public class RegistryLock implements Lock {
 			}
 		}
 		else if (!reenter(hold, ttl)) {
-			throw new CannotAcquireLockException("The lock on '" + this.key + "' was lost while this thread held it");
+			throw new CannotAcquireLockException(lostWhileHeld());
 		}
 	}
 
@@ -169,7 +169,8 @@ public class RegistryLock implements Lock {
 	 * @param ttl how long the lock is held unless it is renewed
 	 * @return {@code false} if the lock is still held elsewhere, or if this thread held
 	 * it and has lost it
-	 * @throws InterruptedException if the thread is interrupted while it waits
+	 * @throws InterruptedException if the thread is interrupted while it waits, or has
+	 * lost the lock and not yet noticed the interrupt for that
 	 */
 	public boolean tryLock(Duration waitTime, Duration ttl) throws InterruptedException {
 		return tryLockFor(waitTime, ttl);
@@ -177,11 +178,23 @@ public class RegistryLock implements Lock {
 
 	private boolean tryLockFor(Duration waitTime, @Nullable Duration ttl) throws InterruptedException {
 		Hold hold = hold();
-		if (hold != null) {
-			return reenter(hold, ttl);
+		if (hold == null) {
+			Duration wait = waitTime.isNegative() ? Duration.ZERO : waitTime;
+			return acquire(this.registry.specify(this.key, ttl).waitFor(wait)::acquire, ttl);
 		}
-		Duration wait = waitTime.isNegative() ? Duration.ZERO : waitTime;
-		return acquire(this.registry.specify(this.key, ttl).waitFor(wait)::acquire, ttl);
+		if (reenter(hold, ttl)) {
+			return true;
+		}
+		if (Thread.interrupted()) {
+			throw new InterruptedException(lostWhileHeld());
+		}
+		// a leader initiator now steps down without unlocking, and asks again later
+		end(hold);
+		return false;
+	}
+
+	private String lostWhileHeld() {
+		return "The lock on '" + this.key + "' was lost while this thread held it";
 	}
 
 	private boolean acquire(Attempt attempt, @Nullable Duration ttl) throws InterruptedException {
@@ -226,7 +239,8 @@ public class RegistryLock implements Lock {
 			hold.enter();
 			return true;
 		}
-		end(hold);
+		// the notification of the loss may still be on its way
+		hold.interruptOnce();
 		return false;
 	}
 

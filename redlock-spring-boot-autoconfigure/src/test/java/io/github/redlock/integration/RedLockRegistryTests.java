@@ -288,8 +288,31 @@ class RedLockRegistryTests {
 		awaitInterrupt();
 		assertThatExceptionOfType(CannotAcquireLockException.class).isThrownBy(lock::lock)
 			.withMessageContaining("was lost");
-		assertThatIllegalStateException().isThrownBy(lock::unlock);
+		assertThatIllegalStateException().isThrownBy(lock::unlock).withMessageContaining("was lost");
 		lock.lock();
+		lock.unlock();
+	}
+
+	@Test
+	void nestedAttemptsDoNotHideTheLossFromTheHolder() {
+		Lock lock = this.registry.obtain("7");
+		lock.lock();
+		this.context.getBean(QuorumLocks.class).breakLock(this.registryKey + ":7").join();
+		assertThat(lock.tryLock()).isFalse();
+		assertThatExceptionOfType(CannotAcquireLockException.class).isThrownBy(lock::lock);
+		assertThatExceptionOfType(InterruptedException.class).isThrownBy(() -> lock.tryLock(1, TimeUnit.SECONDS))
+			.withMessageContaining("was lost");
+		assertThatIllegalStateException().isThrownBy(lock::unlock).withMessageContaining("was lost");
+	}
+
+	@Test
+	void threadThatHasNoticedTheLossCanTryAgainWithoutUnlocking() throws Exception {
+		Lock lock = this.registry.obtain("7");
+		lock.lock();
+		this.context.getBean(QuorumLocks.class).breakLock(this.registryKey + ":7").join();
+		awaitInterrupt();
+		assertThat(lock.tryLock(5, TimeUnit.SECONDS)).isFalse();
+		assertThat(lock.tryLock(5, TimeUnit.SECONDS)).isTrue();
 		lock.unlock();
 	}
 
