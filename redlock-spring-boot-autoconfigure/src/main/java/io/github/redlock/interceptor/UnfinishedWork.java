@@ -16,7 +16,6 @@
 
 package io.github.redlock.interceptor;
 
-import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Enumeration;
@@ -123,8 +122,9 @@ final class UnfinishedWork {
 		return anyMatch(type, (each) -> each == Object.class, new HashSet<>());
 	}
 
-	private static boolean anyMatch(ResolvableType type, Predicate<Class<?>> condition, Set<Type> seen) {
-		return seen.add(type.getType())
+	private static boolean anyMatch(ResolvableType type, Predicate<Class<?>> condition, Set<Object> seen) {
+		// the same type variable may stand for different classes
+		return seen.add(List.of(type.getType(), type.toClass()))
 				&& (condition.test(type.toClass()) || inside(type).anyMatch((each) -> anyMatch(each, condition, seen)));
 	}
 
@@ -132,7 +132,13 @@ final class UnfinishedWork {
 		if (type.isArray()) {
 			return Stream.of(type.getComponentType());
 		}
-		return (type.toClass() != Class.class) ? Arrays.stream(type.getGenerics()) : Stream.empty();
+		if (type.toClass() == Class.class) {
+			return Stream.empty();
+		}
+		// a subclass of a collection may have no type arguments of its own
+		return Stream.of(type, type.as(Iterable.class), type.asMap())
+			.map(ResolvableType::getGenerics)
+			.flatMap(Arrays::stream);
 	}
 
 	/**

@@ -17,6 +17,7 @@
 package io.github.redlock.interceptor;
 
 import java.lang.reflect.Method;
+import java.nio.file.Path;
 import java.time.LocalDate;
 import java.util.AbstractList;
 import java.util.Arrays;
@@ -242,6 +243,12 @@ class UnfinishedWorkTests {
 
 		List<Future<String>> futures();
 
+		Batch subtypeOfList();
+
+		Batches nestedSubtypeOfList();
+
+		BatchesByName subtypeOfMap();
+
 		Map<String, List<? extends Future<?>>> futuresInMap();
 
 		CompletableFuture<Stream<String>> futureStream();
@@ -276,7 +283,21 @@ class UnfinishedWorkTests {
 
 	}
 
+	interface Batch extends List<Future<String>> {
+
+	}
+
+	interface Batches extends List<Batch> {
+
+	}
+
+	interface BatchesByName extends Map<String, Batch> {
+
+	}
+
 	interface Accepted {
+
+		Path iterableOfItself();
 
 		void nothing();
 
