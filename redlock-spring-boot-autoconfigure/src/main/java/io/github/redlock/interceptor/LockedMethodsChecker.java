@@ -18,12 +18,17 @@ package io.github.redlock.interceptor;
 
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 import io.github.redlock.RedLocked;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.support.AopUtils;
@@ -46,7 +51,15 @@ abstract class LockedMethodsChecker implements MergedBeanDefinitionPostProcessor
 
 	static final String ON_CLASS = " If the annotation is on the class, move it to the methods that need a lock.";
 
+	private static final Log logger = LogFactory.getLog(LockedMethodsChecker.class);
+
+	private static final List<String> RETRY_ANNOTATIONS = List.of("org.springframework.resilience.annotation.Retryable",
+			"org.springframework.retry.annotation.Retryable");
+
 	private final SingletonSupplier<LockedMethods> methods;
+
+	/** Beans of other scopes than singleton are checked again and again. */
+	private final Set<Method> checkedForRetries = ConcurrentHashMap.newKeySet();
 
 	private final Map<Class<?>, List<Method>> locked = new ConcurrentHashMap<>();
 
@@ -87,7 +100,18 @@ abstract class LockedMethodsChecker implements MergedBeanDefinitionPostProcessor
 		if (isFactoryMethod(method, type)) {
 			throw factoryMethod(method, type);
 		}
-		this.methods.obtain().get(method, type);
+		LockedMethod resolved = this.methods.obtain().get(method, type);
+		Duration atLeast = resolved.atLeast();
+		if (atLeast != null && !atLeast.isZero() && this.checkedForRetries.add(method) && isRetried(method, type)) {
+			logger.warn("The method " + resolved
+					+ " keeps its lock after a failure (atLeast), so @Retryable finds it busy, and the failure is lost: put @Retryable on a method of another bean that this one calls");
+		}
+	}
+
+	private static boolean isRetried(Method method, Class<?> type) {
+		return Stream.of(method, type)
+			.map((element) -> MergedAnnotations.from(element, SearchStrategy.TYPE_HIERARCHY))
+			.anyMatch((annotations) -> RETRY_ANNOTATIONS.stream().anyMatch(annotations::isPresent));
 	}
 
 	private static boolean isFactoryMethod(Method method, Class<?> type) {

@@ -31,17 +31,21 @@ import io.github.redlock.LockBusyException;
 import io.github.redlock.RedLockClient;
 import io.github.redlock.RedLockListener;
 import io.github.redlock.RedLocked;
+import io.github.redlock.RedLocked.WhenBusy;
 import io.github.redlock.autoconfigure.RedLockAutoConfiguration;
 import io.github.redlock.test.EmbeddedRedLock;
 import io.github.redlock.test.RedisMasters;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
@@ -146,6 +150,16 @@ class AdviceOrderTests {
 			}
 			assertThat(this.journal.events).containsExactly("acquired", "busy", "busy", "busy", "released");
 		});
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void warnsOfRetriesThatFindTheLockOfTheFailedAttempt(CapturedOutput output) {
+		this.contexts.withUserConfiguration(Resilient.class).withBean(Job.class).run((context) -> {
+			context.getBean(Job.class).run();
+			assertThat(this.journal.events).startsWith("acquired").containsOnlyOnce("acquired", "busy");
+		});
+		assertThat(output).containsOnlyOnce("keeps its lock after a failure").contains(Job.class.getName() + ".run");
 	}
 
 	@Test
@@ -316,6 +330,20 @@ class AdviceOrderTests {
 		long cached() {
 			this.journal.events.add("body");
 			return System.nanoTime();
+		}
+
+	}
+
+	static class Job {
+
+		@RedLocked(atLeast = "2s", whenBusy = WhenBusy.SKIP, waitFor = "0s")
+		@Retryable(maxRetries = 1, delay = 1)
+		void run() {
+			throw new IllegalStateException("failed");
+		}
+
+		@RedLocked(atLeast = "2s")
+		void runOnce() {
 		}
 
 	}
