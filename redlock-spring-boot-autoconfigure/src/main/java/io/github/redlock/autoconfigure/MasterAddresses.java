@@ -52,6 +52,14 @@ final class MasterAddresses {
 	private static final Pattern ADDRESS = Pattern.compile("(?<scheme>rediss?|valkeys?)://"
 			+ "((?<username>[^:@/]*):(?<password>[^@/]+)@)?(?<host>[\\w.-]+|\\[[\\da-fA-F:.]+]):(?<port>[1-9]\\d{0,4})/?");
 
+	/** What follows this part of an invalid address may be a password. */
+	private static final Pattern SCHEME_AND_HOST = Pattern.compile("^(\\w+://)?(\\[[\\da-fA-F:.]*]|[\\w.-]*)");
+
+	/** A port and a database, or the rest of an IPv6 address without brackets. */
+	private static final Pattern ONLY_NUMBERS = Pattern.compile("(:-?\\d*)*(/\\d*)?");
+
+	private static final String MASK = "******";
+
 	private static final int MAX_PORT = 65535;
 
 	private MasterAddresses() {
@@ -219,9 +227,16 @@ final class MasterAddresses {
 		return parts.group("scheme") + "://" + parts.group("host") + ":" + parts.group("port");
 	}
 
+	// a password may also be in a query, or lack its '@' since a list was split at a
+	// comma
 	static String withoutPassword(String text) {
 		int at = text.lastIndexOf('@');
-		return (at < 0) ? text : "******" + text.substring(at);
+		String server = text.substring(at + 1);
+		Matcher start = SCHEME_AND_HOST.matcher(server);
+		if (start.find() && !ONLY_NUMBERS.matcher(server.substring(start.end())).matches()) {
+			server = start.group() + MASK;
+		}
+		return (at < 0) ? server : MASK + "@" + server;
 	}
 
 }
