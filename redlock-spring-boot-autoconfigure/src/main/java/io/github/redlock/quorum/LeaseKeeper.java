@@ -279,7 +279,8 @@ final class LeaseKeeper {
 		Moment closed = this.quorum.clocks().now();
 		Duration longest = this.lease.options()
 			.limitToMaxHold(this.lease.grant().remainingAt(closed), this.lease.age());
-		work.thenRun(this.quorum.loop().schedule(() -> work.complete(null), longest)::cancel);
+		Timer.Cancellable timeout = this.quorum.loop().schedule(() -> work.complete(null), longest);
+		work.thenRun(timeout::cancel);
 		CompletableFuture<Void> deferred = work.thenCompose((ended) -> this.quorum.loop()
 			.submitRelease(() -> releaseNow(minimum.minusNanos(this.quorum.clocks().nanoTime() - closed.nanos()))));
 		return this.lease.isLost() ? Futures.done() : deferred;

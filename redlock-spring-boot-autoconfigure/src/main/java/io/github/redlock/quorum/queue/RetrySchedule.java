@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  * That is a second after the last round began, and replies and announcements can only
  * advance it. The wait ends at once if a majority of the masters is ready: each has
  * announced that this process is next, or has granted the last round.
- * <li>Otherwise, it <i>backs off</i> for a time that no announcement shortens.
+ * <li>Otherwise, it <i>pauses</i> for a time that no announcement shortens: a random
+ * back-off, or a gap for a foreign holder.
  * </ul>
  */
 public final class RetrySchedule {
@@ -146,7 +147,7 @@ public final class RetrySchedule {
 		setDeadline(POLL_INTERVAL);
 		this.quorum.masters().forEach((master) -> master.joinQueues(request, (ahead) -> joined(master, ahead)));
 		if (this.announcements.hadForeignHolder(this.keys)) {
-			backOff(Durations.min(this.quorum.nodeTimeout(), longest));
+			pauseFor(Durations.min(this.quorum.nodeTimeout(), longest));
 		}
 		else {
 			this.precedingRelease = release;
@@ -206,7 +207,7 @@ public final class RetrySchedule {
 			awaitTurn(pause, replies.masters(Granted.class::isInstance), replies.hasForeignHolder());
 		}
 		else {
-			backOff(pause);
+			pauseFor(pause);
 		}
 	}
 
@@ -273,7 +274,7 @@ public final class RetrySchedule {
 	}
 
 	// ignores announcements, which the release of the lost round itself can cause
-	void backOff(Duration pause) {
+	void pauseFor(Duration pause) {
 		startTimer(Durations.min(pause, POLL_INTERVAL));
 	}
 

@@ -234,7 +234,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 		beginRound(waiting);
 		waiting.roundBegins();
 		announceAll(0);
-		waiting.backOff(LONG);
+		waiting.pauseFor(LONG);
 		announceAll(0);
 		assertThat(this.asked).isZero();
 	}
@@ -371,7 +371,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	private void beginRound(RetrySchedule schedule) {
-		schedule.backOff(Duration.ZERO);
+		schedule.pauseFor(Duration.ZERO);
 		this.asked = 0;
 	}
 
