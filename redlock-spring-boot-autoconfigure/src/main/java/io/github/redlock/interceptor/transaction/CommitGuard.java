@@ -18,14 +18,12 @@ package io.github.redlock.interceptor.transaction;
 
 import java.time.Duration;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 
 import io.github.redlock.Lease;
@@ -36,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.ReactiveTransaction;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.AbstractTransactionStatus;
 
 /**
  * Prevents the commit of a transaction that began under a lease which has since been
@@ -66,6 +65,9 @@ public final class CommitGuard implements TransactionExecutionListener {
 	/**
 	 * Attribute the first transaction that an action begins to a scope. The action itself
 	 * runs outside that scope, since it may also continue the work of other subscribers.
+	 * This relies on Spring calling {@link #beforeBegin} during the subscription. The
+	 * scope is forgotten when it has been used, when the action returns, and before the
+	 * action runs code of other subscribers.
 	 * @param scope the scope in the Reactor context
 	 * @param action subscribes to the transaction
 	 */
@@ -111,7 +113,7 @@ public final class CommitGuard implements TransactionExecutionListener {
 			// first, so that a concurrent release either waits or fails the check
 			if (transaction instanceof ReactiveTransaction) {
 				leases.open.forEach((lease) -> lease.deferRelease(leases.transactionEnded));
-				pollForEnd(transaction, leases, Duration.ZERO);
+				pollForEnd(transaction, leases, System.nanoTime());
 			}
 			check(transaction, leases.required, Lease::isValid);
 			check(transaction, leases.open, (lease) -> !lease.isLost());
@@ -146,24 +148,29 @@ public final class CommitGuard implements TransactionExecutionListener {
 	/**
 	 * Notice the end of a commit even if Spring skips the listeners, as it does when a
 	 * synchronization fails or the surrounding transaction is cancelled.
-	 * @param left the time that the leases had left at the last poll, less its interval;
-	 * a closed lease reports none
+	 * @param knownExpiry when the leases expire, by {@link System#nanoTime()}. It is
+	 * passed from poll to poll, since a lease no longer reports that once it is closed.
 	 */
-	private void pollForEnd(TransactionExecution transaction, Leases leases, Duration left) {
-		Duration longest = leases.open.stream()
-			.map(Lease::remaining)
-			.reduce(left, BinaryOperator.maxBy(Comparator.naturalOrder()));
-		if (transaction.isCompleted() || longest.isZero()) {
+	private void pollForEnd(TransactionExecution transaction, Leases leases, long knownExpiry) {
+		long now = System.nanoTime();
+		long left = leases.open.stream()
+			.mapToLong((lease) -> lease.remaining().toNanos())
+			.reduce(knownExpiry - now, Math::max);
+		if (transaction.isCompleted() || left <= 0) {
 			ended(transaction);
 		}
 		else {
-			nextPoll.execute(() -> pollForEnd(transaction, leases, longest.minus(POLL_INTERVAL)));
+			nextPoll.execute(() -> pollForEnd(transaction, leases, now + left));
 		}
 	}
 
 	private static void check(TransactionExecution transaction, List<Lease> leases, Predicate<Lease> condition) {
 		for (Lease lease : leases) {
 			if (!condition.test(lease)) {
+				// Spring only marks the outer transaction, and even that can be disabled
+				if (transaction instanceof AbstractTransactionStatus status && status.hasSavepoint()) {
+					status.rollbackToHeldSavepoint();
+				}
 				String name = transaction.getTransactionName();
 				throw new LeaseLostException(
 						("The transaction%s is rolled back: the lock on %s, under which it ran, is no longer "

@@ -38,6 +38,10 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.ComposablePointcut;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcher;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanFactoryAware;
+import org.springframework.beans.factory.HierarchicalBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ReactiveAdapter;
@@ -48,22 +52,31 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
  * Lets the {@link CommitGuard} see the leases under which a reactive
  * {@code @Transactional} method is subscribed to, on whatever thread. They are in the
  * Reactor context, which Spring does not pass to the listeners of a transaction. So an
- * interceptor directly before that of the transaction reads them.
+ * interceptor directly before that of the transaction reads them. It is also added to the
+ * singletons of parent contexts.
  *
  * @since 0.1.0
  */
-public final class ReactiveTransactionPostProcessor implements SmartInstantiationAwareBeanPostProcessor {
+public final class ReactiveTransactionPostProcessor
+		implements SmartInstantiationAwareBeanPostProcessor, BeanFactoryAware {
 
 	private static final String FLOW = "kotlinx.coroutines.flow.Flow";
+
+	@Override
+	public void setBeanFactory(BeanFactory beanFactory) {
+		if (beanFactory instanceof HierarchicalBeanFactory child
+				&& child.getParentBeanFactory() instanceof ConfigurableBeanFactory parent) {
+			for (String name : parent.getSingletonNames()) {
+				advise(parent.getSingleton(name));
+			}
+			setBeanFactory(parent);
+		}
+	}
 
 	// unordered, and therefore called after the proxies have been created
 	@Override
 	public Object postProcessAfterInitialization(Object bean, String beanName) {
-		for (Object each = bean; each instanceof Advised proxy; each = AopProxyUtils.getSingletonTarget(each)) {
-			if (!proxy.isFrozen() && !isAdvised(proxy)) {
-				advise(proxy);
-			}
-		}
+		advise(bean);
 		return bean;
 	}
 
@@ -73,12 +86,20 @@ public final class ReactiveTransactionPostProcessor implements SmartInstantiatio
 		return postProcessAfterInitialization(bean, beanName);
 	}
 
+	private static void advise(@Nullable Object bean) {
+		for (Object each = bean; each instanceof Advised proxy; each = AopProxyUtils.getSingletonTarget(each)) {
+			if (!proxy.isFrozen() && !isAdvised(proxy)) {
+				addRelay(proxy);
+			}
+		}
+	}
+
 	// a factory method may return the same proxy again and again
 	private static boolean isAdvised(Advised proxy) {
 		return Arrays.stream(proxy.getAdvisors()).map(Advisor::getAdvice).anyMatch(ScopeRelay.class::isInstance);
 	}
 
-	private static void advise(Advised proxy) {
+	private static void addRelay(Advised proxy) {
 		for (Advisor advisor : proxy.getAdvisors()) {
 			if (advisor instanceof PointcutAdvisor transactional
 					&& advisor.getAdvice() instanceof TransactionInterceptor) {

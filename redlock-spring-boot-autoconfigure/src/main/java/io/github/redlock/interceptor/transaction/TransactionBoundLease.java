@@ -86,6 +86,12 @@ final class TransactionBoundLease implements TransactionSynchronization {
 		}
 	}
 
+	// listeners must find the lock released, whether they were registered before or after
+	@Override
+	public int getOrder() {
+		return HIGHEST_PRECEDENCE;
+	}
+
 	// JTA may report the completion on another thread
 	@Override
 	public void afterCompletion(int status) {

@@ -196,6 +196,22 @@ class CommitGuardTests {
 	}
 
 	@Test
+	void rollsBackToTheSavepointIfFailuresDoNotAffectTheOuterTransaction() {
+		with((context) -> {
+			JdbcTransactionManager manager = context.getBean(JdbcTransactionManager.class);
+			manager.setGlobalRollbackOnParticipationFailure(false);
+			TransactionTemplate nested = new TransactionTemplate(manager);
+			nested.setPropagationBehavior(TransactionTemplate.PROPAGATION_NESTED);
+			transactions(context).executeWithoutResult((outer) -> {
+				context.getBean(Rows.class).write("around");
+				assertThatExceptionOfType(LeaseLostException.class).isThrownBy(() -> shortLock(context,
+						"only savepoint", () -> nested.executeWithoutResult((inner) -> writeAndLose(context))));
+			});
+			assertThat(rows(context)).containsExactly("around");
+		});
+	}
+
+	@Test
 	void ignoresATransactionThatBeganBeforeTheLease() {
 		with((context) -> {
 			transactions(context).executeWithoutResult((status) -> assertThatExceptionOfType(LeaseLostException.class)

@@ -177,16 +177,36 @@ class OnActiveTransactionTests {
 	@Test
 	void acceptsACallAfterTheTransaction() {
 		with("fail", (context) -> {
-			inTransaction(context,
-					() -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-
-						@Override
-						public void afterCompletion(int status) {
-							context.getBean(Accounts.class).other("a");
-						}
-
-					}));
+			inTransaction(context, () -> afterCompletion(() -> context.getBean(Accounts.class).other("a")));
 			assertThat(context.getBean(Asked.class).acquired).hasValue(1);
+		});
+	}
+
+	@Test
+	void earlierListenerLocksTheKeyOfTheTransactionAndAnother() {
+		with("after-completion", (context) -> {
+			Accounts accounts = context.getBean(Accounts.class);
+			inTransaction(context, () -> {
+				afterCompletion(() -> {
+					accounts.both("a", "b");
+					accounts.separate("a", "listener");
+				});
+				accounts.token("a");
+			});
+			assertThat(rows(context)).containsExactly("listener");
+		});
+	}
+
+	@Test
+	void earlierListenerCompensatesForALostLock() {
+		with("after-completion", (context) -> {
+			assertThatExceptionOfType(LeaseLostException.class).isThrownBy(() -> inTransaction(context, () -> {
+				afterCompletion(
+						() -> inNewTransaction(context, () -> context.getBean(Rows.class).write("compensation")));
+				Lease lease = context.getBean(Accounts.class).shortly("a", "lost");
+				await().until(() -> !lease.isValid());
+			}));
+			assertThat(rows(context)).containsExactly("compensation");
 		});
 	}
 
@@ -401,6 +421,18 @@ class OnActiveTransactionTests {
 		TransactionTemplate transaction = context.getBean(TransactionTemplate.class);
 		transaction.setName("booking");
 		transaction.executeWithoutResult((status) -> task.run());
+	}
+
+	// as a @TransactionalEventListener does
+	private static void afterCompletion(Runnable listener) {
+		TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+
+			@Override
+			public void afterCompletion(int status) {
+				listener.run();
+			}
+
+		});
 	}
 
 	private static void inNewTransaction(ApplicationContext context, Runnable task) {

@@ -130,6 +130,22 @@ class ReactiveChainTests {
 	}
 
 	@Test
+	void transactionOfAParentContextIsRolledBackIfTheLockIsLost() {
+		this.transactions.mayCommit.complete(true);
+		new ApplicationContextRunner().withUserConfiguration(Transactions.class)
+			.withBean(SlowCommits.class, () -> this.transactions)
+			.withBean("unlocked", Counter.class, () -> new Counter(DatabaseClient.create(this.connections)))
+			.run((parent) -> this.contexts.withParent(parent).run((child) -> {
+				Counter unlocked = parent.getBean(Counter.class);
+				Mono<Void> late = Mono.delay(Duration.ofSeconds(1)).then(unlocked.incrementWithoutLock());
+				assertThat(child.getBean(Counter.class).lockedBriefly(late).toFuture()).failsWithin(SOON)
+					.withThrowableThat()
+					.withMessageContaining("is rolled back");
+				assertThat(unlocked.read().block()).isZero();
+			}));
+	}
+
+	@Test
 	void transactionLaterInTheChainIsRolledBackIfTheLockIsLost() {
 		this.transactions.mayCommit.complete(true);
 		run((counter) -> {
