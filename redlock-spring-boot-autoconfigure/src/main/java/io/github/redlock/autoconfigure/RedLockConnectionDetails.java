@@ -32,7 +32,8 @@ import org.springframework.boot.autoconfigure.service.connection.ConnectionDetai
 public interface RedLockConnectionDetails extends ConnectionDetails {
 
 	/**
-	 * Return the masters. Their number must not change.
+	 * Return the masters. They are read at startup. To change credentials later, return
+	 * nodes whose getters provide the current ones.
 	 * @return the masters
 	 */
 	List<? extends Node> getNodes();
