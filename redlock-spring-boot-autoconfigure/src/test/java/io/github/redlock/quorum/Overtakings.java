@@ -33,6 +33,9 @@ import io.github.redlock.quorum.master.LockRequest;
  */
 final class Overtakings {
 
+	/** A process whose machine was suspended first compares the clocks of the masters. */
+	private static final long RECOVERY_TIME = 1000 * SimulatedWorld.MILLIS;
+
 	private final SimulatedWorld world;
 
 	/** The callers that wait for locks or hold them, in the order of their arrival. */
@@ -159,7 +162,7 @@ final class Overtakings {
 				.mapToLong((other) -> other.leavesAt)
 				.reduce(this.arrivedAt, Math::max);
 			return !this.doneWaiting && firstSince < now - this.client.distance() - SimulatedNode.MAX_JITTER
-					&& this.client.awakeSince(firstSince) == now - firstSince;
+					&& !this.client.hasPausedSince(firstSince - RECOVERY_TIME);
 		}
 
 	}

@@ -405,6 +405,10 @@ final class SimulatedClient implements Clocks, Timer {
 		return !this.pauses.isEmpty();
 	}
 
+	boolean hasPausedSince(long time) {
+		return this.pauses.stream().anyMatch((pause) -> pause.end > time);
+	}
+
 	boolean isPaused() {
 		return this.paused;
 	}
