@@ -52,11 +52,12 @@ final class MasterAddresses {
 	private static final Pattern ADDRESS = Pattern.compile("(?<scheme>rediss?|valkeys?)://"
 			+ "((?<username>[^:@/]*):(?<password>[^@/]+)@)?(?<host>[\\w.-]+|\\[[\\da-fA-F:.]+]):(?<port>[1-9]\\d{0,4})/?");
 
-	/** What follows this part of an invalid address may be a password. */
-	private static final Pattern SCHEME_AND_HOST = Pattern.compile("^(\\w+://)?(\\[[\\da-fA-F:.]*]|[\\w.-]*)");
+	/** A query or a setting, as in the connection strings of other clients. */
+	private static final Pattern PARAMETERS = Pattern.compile("(?<=[?=]).*");
 
-	/** A port and a database, or the rest of an IPv6 address without brackets. */
-	private static final Pattern ONLY_NUMBERS = Pattern.compile("(:-?\\d*)*(/\\d*)?");
+	/** What follows a user name, unless it is a port or the rest of an IPv6 address. */
+	private static final Pattern PASSWORD = Pattern
+		.compile("(://:(?!:)|://[\\w.%-]+:(?!\\d*(/\\d*)?\\W*$|[\\p{XDigit}:]*:\\d+$)).*");
 
 	private static final String MASK = "******";
 
@@ -227,16 +228,18 @@ final class MasterAddresses {
 		return parts.group("scheme") + "://" + parts.group("host") + ":" + parts.group("port");
 	}
 
-	// a password may also be in a query, or lack its '@' since a list was split at a
-	// comma
 	static String withoutPassword(String text) {
 		int at = text.lastIndexOf('@');
-		String server = text.substring(at + 1);
-		Matcher start = SCHEME_AND_HOST.matcher(server);
-		if (start.find() && !ONLY_NUMBERS.matcher(server.substring(start.end())).matches()) {
-			server = start.group() + MASK;
+		if (at < 0) {
+			// a list may have been split at a comma in the password
+			return PASSWORD.matcher(withoutParameters(text)).replaceFirst("$1" + MASK);
 		}
-		return (at < 0) ? server : MASK + "@" + server;
+		// the '@' may belong to a parameter
+		return PARAMETERS.matcher(text.substring(0, at)).find() ? MASK : MASK + withoutParameters(text.substring(at));
+	}
+
+	private static String withoutParameters(String text) {
+		return PARAMETERS.matcher(text).replaceFirst(MASK);
 	}
 
 }
