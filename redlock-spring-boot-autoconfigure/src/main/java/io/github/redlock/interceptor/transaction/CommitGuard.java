@@ -32,6 +32,7 @@ import io.github.redlock.LeaseScope;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.transaction.ReactiveTransaction;
+import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.AbstractTransactionStatus;
@@ -167,17 +168,28 @@ public final class CommitGuard implements TransactionExecutionListener {
 	private static void check(TransactionExecution transaction, List<Lease> leases, Predicate<Lease> condition) {
 		for (Lease lease : leases) {
 			if (!condition.test(lease)) {
-				// Spring only marks the outer transaction, and even that can be disabled
-				if (transaction instanceof AbstractTransactionStatus status && status.hasSavepoint()) {
-					status.rollbackToHeldSavepoint();
-				}
 				String name = transaction.getTransactionName();
-				throw new LeaseLostException(
+				LeaseLostException lost = new LeaseLostException(
 						("The transaction%s is rolled back: the lock on %s, under which it ran, is no longer "
 								+ "held, and others may have held it meanwhile")
 							.formatted(name.isEmpty() ? "" : " '" + name + "'", lease.keys()),
 						lease.keys());
+				rollBackToSavepoint(transaction, lost);
+				throw lost;
 			}
+		}
+	}
+
+	// Spring only marks the outer transaction for rollback, and that can be disabled
+	private static void rollBackToSavepoint(TransactionExecution transaction, LeaseLostException lost) {
+		try {
+			if (transaction instanceof AbstractTransactionStatus status && status.hasSavepoint()) {
+				status.rollbackToHeldSavepoint();
+			}
+		}
+		catch (TransactionException ex) {
+			// after an exception of this type, Spring would not mark it
+			lost.addSuppressed(ex);
 		}
 	}
 

@@ -52,6 +52,7 @@ import org.springframework.boot.transaction.autoconfigure.TransactionManagerCust
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
@@ -208,6 +209,24 @@ class CommitGuardTests {
 						"only savepoint", () -> nested.executeWithoutResult((inner) -> writeAndLose(context))));
 			});
 			assertThat(rows(context)).containsExactly("around");
+		});
+	}
+
+	@Test
+	void rollsBackTheOuterTransactionIfTheSavepointIsGone() {
+		with((context) -> {
+			TransactionTemplate nested = new TransactionTemplate(context.getBean(JdbcTransactionManager.class));
+			nested.setPropagationBehavior(TransactionTemplate.PROPAGATION_NESTED);
+			Runnable work = () -> nested.executeWithoutResult((inner) -> {
+				// H2 forgets its savepoints
+				new JdbcTemplate(context.getBean(DataSource.class)).execute("commit");
+				writeAndLose(context);
+			});
+			assertThatExceptionOfType(UnexpectedRollbackException.class).isThrownBy(() -> transactions(context)
+				.executeWithoutResult((outer) -> assertThatExceptionOfType(LeaseLostException.class)
+					.isThrownBy(() -> shortLock(context, "no savepoint", work))
+					.satisfies((ex) -> assertThat(ex.getSuppressed()).hasSize(1))));
+			assertThat(rows(context)).isEmpty();
 		});
 	}
 
