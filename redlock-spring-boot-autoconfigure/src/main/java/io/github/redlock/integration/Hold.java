@@ -41,6 +41,7 @@ final class Hold {
 	// guarded by this
 	private boolean lossReported;
 
+	/** Whether the loss has set the interrupt flag, rather than found it set. */
 	// guarded by this
 	private boolean interrupted;
 

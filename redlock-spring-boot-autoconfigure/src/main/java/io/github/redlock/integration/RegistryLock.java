@@ -170,7 +170,7 @@ public class RegistryLock implements Lock {
 	 * @return {@code false} if the lock is still held elsewhere, or if this thread held
 	 * it and has lost it
 	 * @throws InterruptedException if the thread is interrupted while it waits, or has
-	 * lost the lock and not yet noticed the interrupt for that
+	 * lost the lock and not yet cleared its interrupt flag
 	 */
 	public boolean tryLock(Duration waitTime, Duration ttl) throws InterruptedException {
 		return tryLockFor(waitTime, ttl);

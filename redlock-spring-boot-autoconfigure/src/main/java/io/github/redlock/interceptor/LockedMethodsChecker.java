@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
@@ -53,8 +54,7 @@ abstract class LockedMethodsChecker implements MergedBeanDefinitionPostProcessor
 
 	private static final Log logger = LogFactory.getLog(LockedMethodsChecker.class);
 
-	private static final List<String> RETRY_ANNOTATIONS = List.of("org.springframework.resilience.annotation.Retryable",
-			"org.springframework.retry.annotation.Retryable");
+	private static final String RETRYABLE = "org.springframework.resilience.annotation.Retryable";
 
 	private final SingletonSupplier<LockedMethods> methods;
 
@@ -109,9 +109,8 @@ abstract class LockedMethodsChecker implements MergedBeanDefinitionPostProcessor
 	}
 
 	private static boolean isRetried(Method method, Class<?> type) {
-		return Stream.of(method, type)
-			.map((element) -> MergedAnnotations.from(element, SearchStrategy.TYPE_HIERARCHY))
-			.anyMatch((annotations) -> RETRY_ANNOTATIONS.stream().anyMatch(annotations::isPresent));
+		return !CompletionStage.class.isAssignableFrom(method.getReturnType()) && Stream.of(method, type)
+			.anyMatch((element) -> MergedAnnotations.from(element, SearchStrategy.TYPE_HIERARCHY).isPresent(RETRYABLE));
 	}
 
 	private static boolean isFactoryMethod(Method method, Class<?> type) {

@@ -306,7 +306,7 @@ class RedLockRegistryTests {
 	}
 
 	@Test
-	void threadThatHasNoticedTheLossCanTryAgainWithoutUnlocking() throws Exception {
+	void threadThatHasClearedItsInterruptCanTryAgainWithoutUnlocking() throws Exception {
 		Lock lock = this.registry.obtain("7");
 		lock.lock();
 		this.context.getBean(QuorumLocks.class).breakLock(this.registryKey + ":7").join();

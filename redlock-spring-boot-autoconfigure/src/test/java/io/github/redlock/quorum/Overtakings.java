@@ -182,7 +182,7 @@ final class Overtakings {
 			this.client = client;
 		}
 
-		// a process that pauses may miss its reservation
+		// a process that has ever paused is checked only through its callers
 		private boolean waits() {
 			return this.masters.size() > this.client.masters().size() / 2 && !this.client.hasPaused();
 		}

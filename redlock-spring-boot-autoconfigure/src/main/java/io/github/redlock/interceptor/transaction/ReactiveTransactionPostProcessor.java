@@ -53,7 +53,7 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
  * {@code @Transactional} method is subscribed to, on whatever thread. They are in the
  * Reactor context, which Spring does not pass to the listeners of a transaction. So an
  * interceptor directly before that of the transaction reads them. It is also added to the
- * singletons of parent contexts.
+ * singletons that parent contexts have created so far.
  *
  * @since 0.1.0
  */
@@ -67,7 +67,9 @@ public final class ReactiveTransactionPostProcessor
 		if (beanFactory instanceof HierarchicalBeanFactory child
 				&& child.getParentBeanFactory() instanceof ConfigurableBeanFactory parent) {
 			for (String name : parent.getSingletonNames()) {
-				advise(parent.getSingleton(name));
+				if (!parent.isCurrentlyInCreation(name)) {
+					advise(parent.getSingleton(name));
+				}
 			}
 			setBeanFactory(parent);
 		}
