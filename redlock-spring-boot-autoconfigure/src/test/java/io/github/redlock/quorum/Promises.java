@@ -114,6 +114,8 @@ final class Promises {
 
 	private boolean falseAlarm;
 
+	private boolean needlessQuarantine;
+
 	private boolean suspended;
 
 	/** For how much longer than usual a free lock may be idle, in nanoseconds. */
@@ -181,6 +183,14 @@ final class Promises {
 		this.falseAlarm = true;
 		require(this.suspended || this.masters.stream().anyMatch(SimulatedMaster::wasClockEverSet),
 				"a master was put into quarantine although all clocks are right (L1)");
+	}
+
+	/**
+	 * Record that a master that may vote was put into quarantine: by a false alarm, or by
+	 * a process that was paused while the others dealt with a step of its clock.
+	 */
+	void needlessQuarantine() {
+		this.needlessQuarantine = true;
 	}
 
 	Grants grants() {
@@ -456,8 +466,8 @@ final class Promises {
 	void waited(long nanos, Duration waitFor) {
 		require(nanos <= waitFor.toNanos() + LONGEST_OVERTIME,
 				"waited for " + nanos / MILLIS + " ms, not " + waitFor.toMillis() + " (L3)");
-		// beside a failed master, a false alarm can cost the quorum
-		require(this.setting != Setting.MIXED || (this.degraded && this.falseAlarm) || waitFor.isZero()
+		// beside a failed master, a needless quarantine can cost the quorum
+		require(this.setting != Setting.MIXED || (this.degraded && this.needlessQuarantine) || waitFor.isZero()
 				|| nanos < waitFor.toNanos() / 10 * 9, "a caller starved for " + nanos / MILLIS + " ms (L4)");
 	}
 

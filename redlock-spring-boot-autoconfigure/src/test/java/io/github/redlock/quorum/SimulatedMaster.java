@@ -659,6 +659,9 @@ final class SimulatedMaster {
 		if (!this.clockEverSet) {
 			this.promises.falseAlarm();
 		}
+		if (isMember() && !this.clockStepUndetected) {
+			this.promises.needlessQuarantine();
+		}
 		this.clockStepUndetected = false;
 		if (this.bug == PlantedBug.CLOCK_STEP_NOT_SHARED) {
 			return true;
