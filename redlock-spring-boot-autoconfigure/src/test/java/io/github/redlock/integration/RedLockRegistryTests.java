@@ -282,9 +282,7 @@ class RedLockRegistryTests {
 
 	@Test
 	void doesNotReenterALostLock() {
-		Lock lock = this.registry.obtain("7");
-		lock.lock();
-		this.context.getBean(QuorumLocks.class).breakLock(this.registryKey + ":7").join();
+		Lock lock = lostLock();
 		awaitInterrupt();
 		assertThatExceptionOfType(CannotAcquireLockException.class).isThrownBy(lock::lock)
 			.withMessageContaining("was lost");
@@ -295,9 +293,7 @@ class RedLockRegistryTests {
 
 	@Test
 	void nestedAttemptsDoNotHideTheLossFromTheHolder() {
-		Lock lock = this.registry.obtain("7");
-		lock.lock();
-		this.context.getBean(QuorumLocks.class).breakLock(this.registryKey + ":7").join();
+		Lock lock = lostLock();
 		assertThat(lock.tryLock()).isFalse();
 		assertThatExceptionOfType(CannotAcquireLockException.class).isThrownBy(lock::lock);
 		assertThatExceptionOfType(InterruptedException.class).isThrownBy(() -> lock.tryLock(1, TimeUnit.SECONDS))
@@ -307,9 +303,7 @@ class RedLockRegistryTests {
 
 	@Test
 	void threadThatHasClearedItsInterruptCanTryAgainWithoutUnlocking() throws Exception {
-		Lock lock = this.registry.obtain("7");
-		lock.lock();
-		this.context.getBean(QuorumLocks.class).breakLock(this.registryKey + ":7").join();
+		Lock lock = lostLock();
 		awaitInterrupt();
 		assertThat(lock.tryLock(5, TimeUnit.SECONDS)).isFalse();
 		assertThat(lock.tryLock(5, TimeUnit.SECONDS)).isTrue();
@@ -318,9 +312,7 @@ class RedLockRegistryTests {
 
 	@Test
 	void reportsTheLossEvenIfAnotherThreadHoldsTheLock() throws Exception {
-		Lock lock = this.registry.obtain("7");
-		lock.lock();
-		this.context.getBean(QuorumLocks.class).breakLock(this.registryKey + ":7").join();
+		Lock lock = lostLock();
 		awaitInterrupt();
 		CompletableFuture.runAsync(lock::lock).get(5, TimeUnit.SECONDS);
 		assertThatIllegalStateException().isThrownBy(lock::unlock).withMessageContaining("was lost");
@@ -354,6 +346,13 @@ class RedLockRegistryTests {
 		this.masters.forEach(RedisMaster::hang);
 		assertThatExceptionOfType(CannotAcquireLockException.class).isThrownBy(this.registry.obtain("7")::lock);
 		assertThatExceptionOfType(CannotAcquireLockException.class).isThrownBy(this.registry.obtain("7")::tryLock);
+	}
+
+	private Lock lostLock() {
+		Lock lock = this.registry.obtain("7");
+		lock.lock();
+		this.context.getBean(QuorumLocks.class).breakLock(this.registryKey + ":7").join();
+		return lock;
 	}
 
 	private static void awaitInterrupt() {

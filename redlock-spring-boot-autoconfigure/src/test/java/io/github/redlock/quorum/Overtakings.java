@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 
 import io.github.redlock.quorum.master.LockRequest;
+import io.github.redlock.quorum.round.QuorumSettings;
 
 /**
  * Counts for L4 how often a waiting process is overtaken by the same other one. It does
@@ -184,7 +185,8 @@ final class Overtakings {
 
 		// a process that has ever paused is checked only through its callers
 		private boolean waits() {
-			return this.masters.size() > this.client.masters().size() / 2 && !this.client.hasPaused();
+			return this.masters.size() >= QuorumSettings.majorityOf(this.client.masters().size())
+					&& !this.client.hasPaused();
 		}
 
 	}

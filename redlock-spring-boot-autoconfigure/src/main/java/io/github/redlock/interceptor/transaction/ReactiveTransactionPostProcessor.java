@@ -64,6 +64,10 @@ public final class ReactiveTransactionPostProcessor
 
 	@Override
 	public void setBeanFactory(BeanFactory beanFactory) {
+		adviseAncestorsOf(beanFactory);
+	}
+
+	private static void adviseAncestorsOf(BeanFactory beanFactory) {
 		if (beanFactory instanceof HierarchicalBeanFactory child
 				&& child.getParentBeanFactory() instanceof ConfigurableBeanFactory parent) {
 			for (String name : parent.getSingletonNames()) {
@@ -71,7 +75,7 @@ public final class ReactiveTransactionPostProcessor
 					advise(parent.getSingleton(name));
 				}
 			}
-			setBeanFactory(parent);
+			adviseAncestorsOf(parent);
 		}
 	}
 
