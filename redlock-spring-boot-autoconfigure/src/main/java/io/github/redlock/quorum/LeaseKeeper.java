@@ -96,8 +96,13 @@ final class LeaseKeeper {
 		// otherwise, a lease on a bare majority would depend on each of its masters
 		this.round.handleRefusals(this::repair);
 		if (this.lease.options().renew()) {
-			scheduleRenewal(interval().minus(this.lease.grant().validSince().until(this.quorum.clocks().now())));
+			scheduleRenewal(restOfInterval(this.lease.grant().validSince()));
 		}
+	}
+
+	// like the validity, the interval starts with the request, however late the answer is
+	private Duration restOfInterval(Moment asked) {
+		return interval().minus(asked.until(this.quorum.clocks().now()));
 	}
 
 	private void scheduleRenewal(Duration delay) {
@@ -108,9 +113,10 @@ final class LeaseKeeper {
 
 	// backs off: during an outage, all leases of this process retry
 	private void renewPeriodically() {
+		Moment asked = this.quorum.clocks().now();
 		Futures.done().thenCompose((begun) -> renew()).whenComplete((renewed, failure) -> {
 			this.failures = (failure == null && renewed) ? 0 : this.failures + 1;
-			scheduleRenewal((this.failures == 0) ? interval() : backOff());
+			scheduleRenewal((this.failures == 0) ? restOfInterval(asked) : backOff());
 		});
 	}
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for renewals that fail: the warning, and the loss of the lease.
+ * Tests for renewals that are slow or fail: the warning, and the loss of the lease.
  */
 class LateRenewalTests {
 
@@ -82,6 +82,21 @@ class LateRenewalTests {
 		this.world.run(maxHold);
 		assertThat(lease.isValid()).isFalse();
 		assertThat(this.warnings).isEmpty();
+	}
+
+	@Test
+	void slowRenewalDoesNotPostponeTheNextOne() {
+		Lease lease = acquire(PausedWorld.LEASE, null);
+		this.world.delayConfirmationOfRenewals(Duration.ofMillis(10));
+		while (this.world.renewals() == 0) {
+			this.world.run(Duration.ofMillis(1));
+		}
+		for (int pauses = 0; pauses < 2; pauses++) {
+			this.world.pauseAt(1, PausedWorld.LEASE.dividedBy(2));
+			assertThat(lease.isValid()).isTrue();
+			this.world.run(Duration.ofMillis(100));
+		}
+		assertThat(lease.remaining()).isGreaterThan(PausedWorld.LEASE.dividedBy(2));
 	}
 
 	@Test
