@@ -64,6 +64,7 @@ final class ClientProcess implements AutoCloseable {
 			for (String line = lines.readLine(); line != null; line = lines.readLine()) {
 				(line.startsWith(NemesisClient.FAILED) ? this.failures : this.answers).add(line);
 			}
+			this.answers.add("nothing before it exited");
 		}
 		catch (IOException ex) {
 			this.failures.add("no more answers: " + ex);

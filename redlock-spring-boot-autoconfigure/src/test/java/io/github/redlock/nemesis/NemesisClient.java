@@ -72,6 +72,8 @@ public final class NemesisClient {
 
 	static final String COUNT_GRANTED = "count granted";
 
+	static final String LONGEST_PAUSE = "longest pause";
+
 	static final String READY = "ready";
 
 	static final String STOPPED = "stopped";
@@ -120,6 +122,8 @@ public final class NemesisClient {
 
 	private final AtomicLong grantedInBursts = new AtomicLong();
 
+	private volatile long longestPauseMillis;
+
 	private volatile boolean working;
 
 	private NemesisClient(int number, String database, RedLockClient redLock, Guarded guarded) {
@@ -164,6 +168,7 @@ public final class NemesisClient {
 				case KEEP -> keepLeases();
 				case COUNT_LOST -> print(COUNTED + " " + this.kept.stream().filter(Lease::isLost).count());
 				case COUNT_GRANTED -> print(COUNTED + " " + this.grantedInBursts.getAndSet(0));
+				case LONGEST_PAUSE -> print(COUNTED + " " + this.longestPauseMillis);
 				default -> throw new IOException("Unknown order " + command);
 			}
 		}
@@ -228,7 +233,20 @@ public final class NemesisClient {
 				.waitFor(REACHED_WITHIN)
 				.acquire());
 		}
+		Thread meter = new Thread(this::measurePauses, "pause-meter");
+		meter.setDaemon(true);
+		meter.start();
 		print(KEPT);
+	}
+
+	// tells a lease that was lost in a pause of the JVM from one that was renewed late
+	private void measurePauses() {
+		while (this.working) {
+			long begin = System.nanoTime();
+			pause(Duration.ofMillis(10));
+			long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
+			this.longestPauseMillis = Math.max(this.longestPauseMillis, millis);
+		}
 	}
 
 	private void burst() {

@@ -72,6 +72,9 @@ class NemesisTests {
 	/** What the callers of bursts must be granted even on a busy machine. */
 	private static final int GRANTS_A_SECOND = 100;
 
+	/** While four JVMs warm up on two cores, a garbage collection takes up to 0.8 s. */
+	private static final int WARM_UP_LEASES = 1000;
+
 	/** The time around a violation for which leases are printed. */
 	private static final long AROUND = Duration.ofSeconds(4).toNanos();
 
@@ -187,21 +190,26 @@ class NemesisTests {
 	void burstsCostNoLeaseEvenIfAMinorityHangs() throws Exception {
 		Nemesis nemesis = new Nemesis(this.masters, this.clocks, this.links, this.clients, SEED);
 		await().atMost(Duration.ofSeconds(60)).until(() -> nemesis.voting().size() == MASTERS);
-		answers(NemesisClient.KEEP, NemesisClient.KEPT);
 		this.clients.forEach((client) -> client.send(NemesisClient.WORK));
+		await().atMost(Duration.ofMinutes(2))
+			.pollInterval(Duration.ofSeconds(1))
+			.until(() -> history().leases() >= WARM_UP_LEASES);
+		answers(NemesisClient.KEEP, NemesisClient.KEPT);
 		nemesis.injectBursts(DURATION.dividedBy(2));
 		long grantedByAll = count(NemesisClient.COUNT_GRANTED);
 		nemesis.injectBurstsWhileAMinorityHangs(DURATION.dividedBy(2));
 		long grantedByMajority = count(NemesisClient.COUNT_GRANTED);
 		answers(NemesisClient.STOP, NemesisClient.STOPPED);
 		long lost = count(NemesisClient.COUNT_LOST);
+		List<String> pauses = answers(NemesisClient.LONGEST_PAUSE, NemesisClient.COUNTED);
 		History history = history();
 		System.out.printf("""
 				nemesis: %d s: %d leases of workers, faults %s
 				nemesis: %d locks granted in bursts, and %d while a minority hung; %d renewed leases lost
+				nemesis: the clients were paused for up to %s ms
 				""", DURATION.toSeconds(), history.leases(), nemesis.faultsByKind(), grantedByAll, grantedByMajority,
-				lost);
-		assertThat(lost).isZero();
+				lost, pauses);
+		assertThat(lost).as("leases lost by clients that were paused for up to %s ms", pauses).isZero();
 		assertThat(Math.min(grantedByAll, grantedByMajority)).isGreaterThan(GRANTS_A_SECOND * DURATION.toSeconds() / 2);
 		assertThat(history.check()).isEmpty();
 		assertThat(this.clients).allSatisfy((client) -> assertThat(client.failures()).isEmpty());
