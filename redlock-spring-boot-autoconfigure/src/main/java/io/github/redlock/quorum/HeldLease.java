@@ -262,7 +262,7 @@ final class HeldLease implements Lease {
 		}
 		Duration left = remaining();
 		if (!left.isZero()) {
-			this.quorum.loop().execute(() -> this.keeper.warnIfLate(left));
+			this.quorum.loop().execute(() -> this.keeper.catchUpIfLate(left));
 			return;
 		}
 		lose();

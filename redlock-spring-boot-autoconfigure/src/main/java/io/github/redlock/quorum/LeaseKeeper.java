@@ -66,6 +66,9 @@ final class LeaseKeeper {
 
 	private Timer.Cancellable nextRenewal = Timer.Cancellable.NONE;
 
+	/** Only the most recent renewal schedules the next one. */
+	private CompletableFuture<Boolean> lastRenewal = CompletableFuture.completedFuture(true);
+
 	/** The requests of the last confirmed renewal, until all masters have answered. */
 	private List<Withdrawal> lastConfirmed = List.of();
 
@@ -107,17 +110,27 @@ final class LeaseKeeper {
 
 	private void scheduleRenewal(Duration delay) {
 		if (!this.stopped) {
-			this.nextRenewal = this.quorum.loop().schedule(this::renewPeriodically, delay);
+			this.nextRenewal = this.quorum.loop().schedule(this::renew, delay);
 		}
 	}
 
-	// backs off: during an outage, all leases of this process retry
-	private void renewPeriodically() {
+	/**
+	 * Ask all masters to extend the lease now, instead of at the scheduled time.
+	 * @return a future of whether a majority confirmed; the validity is extended by then
+	 */
+	CompletableFuture<Boolean> renew() {
+		this.nextRenewal.cancel();
 		Moment asked = this.quorum.clocks().now();
-		Futures.done().thenCompose((begun) -> renew()).whenComplete((renewed, failure) -> {
-			this.failures = (failure == null && renewed) ? 0 : this.failures + 1;
-			scheduleRenewal((this.failures == 0) ? restOfInterval(asked) : backOff());
+		CompletableFuture<Boolean> renewal = Futures.done().thenCompose((begun) -> askMasters(asked));
+		this.lastRenewal = renewal;
+		renewal.whenComplete((renewed, failure) -> {
+			if (renewal == this.lastRenewal && (this.lease.options().renew() || this.retained)) {
+				this.failures = (failure == null && renewed) ? 0 : this.failures + 1;
+				// backs off: during an outage, all leases of this process retry
+				scheduleRenewal((this.failures == 0) ? restOfInterval(asked) : backOff());
+			}
 		});
+		return renewal;
 	}
 
 	// a retained lock that outlasts such an outage has a long atLeast, and is in no hurry
@@ -136,12 +149,7 @@ final class LeaseKeeper {
 				RENEWALS_PER_LEASE);
 	}
 
-	/**
-	 * Ask all masters to extend the lease now.
-	 * @return a future of whether a majority confirmed; the validity is extended by then
-	 */
-	CompletableFuture<Boolean> renew() {
-		Moment asked = this.quorum.clocks().now();
+	private CompletableFuture<Boolean> askMasters(Moment asked) {
 		LockRequest request = this.round.request().withLease(leaseToRequest());
 		Duration validity = this.quorum.settings().validityOf(request.lease());
 		if (this.stopped || validity.compareTo(Duration.ZERO) <= 0) {
@@ -211,10 +219,11 @@ final class LeaseKeeper {
 	}
 
 	/**
-	 * Log a warning if less than half of the lease is left, although it is renewed.
+	 * If less than half of a renewed lease is left, log a warning, and stop waiting for
+	 * the end of the interval: its timer misses suspensions and steps of the clock.
 	 * @param left the remaining validity when the timer checked it
 	 */
-	void warnIfLate(Duration left) {
+	void catchUpIfLate(Duration left) {
 		LockOptions options = this.lease.options();
 		if (!options.renew() || this.stopped || left.multipliedBy(2).compareTo(options.lease()) >= 0) {
 			return;
@@ -224,6 +233,9 @@ final class LeaseKeeper {
 			this.quorum.renewalLogger()
 				.failed("renewal", "The lock on " + this.lease.keys() + " was not renewed in time: it expires in "
 						+ left.toMillis() + " ms");
+			if (this.lastRenewal.isDone() && this.failures == 0) {
+				renew();
+			}
 		}
 	}
 

@@ -23,6 +23,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 import io.github.redlock.Lease;
+import io.github.redlock.RedLockException;
 import io.github.redlock.quorum.master.OutageLogger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
  * Tests for renewals that are slow or fail: the warning, and the loss of the lease.
@@ -97,6 +99,51 @@ class LateRenewalTests {
 			this.world.run(Duration.ofMillis(100));
 		}
 		assertThat(lease.remaining()).isGreaterThan(PausedWorld.LEASE.dividedBy(2));
+	}
+
+	@Test
+	void failedExtensionOfMaxHoldIsRetriedBeforeTheFormerOneEnds() {
+		Lease lease = acquire(PausedWorld.LEASE, Duration.ofSeconds(2));
+		this.world.run(Duration.ofMillis(1800));
+		this.world.loseRenewals(true);
+		assertThatExceptionOfType(RedLockException.class)
+			.isThrownBy(() -> lease.holdBetween(Duration.ZERO, Duration.ofMinutes(1)));
+		this.world.loseRenewals(false);
+		this.world.run(PausedWorld.LEASE);
+		assertThat(lease.isValid()).isTrue();
+	}
+
+	@Test
+	void failedRenewalForALongerLeaseIsRetriedEvenIfAnEarlierOneSucceedsAfterIt() {
+		Lease lease = acquire(Duration.ofMillis(300), null);
+		this.world.delayConfirmationOfRenewals(Duration.ofMillis(10));
+		while (this.world.renewals() == 0) {
+			this.world.run(Duration.ofMillis(1));
+		}
+		this.world.loseRenewals(true);
+		assertThatExceptionOfType(RedLockException.class).isThrownBy(() -> lease.renew(PausedWorld.LEASE));
+		this.world.loseRenewals(false);
+		this.world.run(PausedWorld.LEASE);
+		assertThat(lease.isValid()).isTrue();
+	}
+
+	@Test
+	void renewalsOnRequestDoNotMultiplyThePeriodicOnes() {
+		Lease lease = acquire(PausedWorld.LEASE, null);
+		for (int i = 0; i < 10; i++) {
+			this.world.run(Duration.ofMillis(100));
+			lease.renew();
+		}
+		this.world.run(PausedWorld.LEASE.plusMillis(100));
+		assertThat(this.world.renewals()).isEqualTo(10 + 3);
+	}
+
+	@Test
+	void stepOfTheWallClockBringsTheNextRenewalForward() {
+		Lease lease = acquire(PausedWorld.LEASE, null);
+		this.world.setWallClockForward(Duration.ofMillis(3500));
+		this.world.run(PausedWorld.LEASE);
+		assertThat(lease.isValid()).isTrue();
 	}
 
 	@Test
