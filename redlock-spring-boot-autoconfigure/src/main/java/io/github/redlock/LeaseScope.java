@@ -136,7 +136,8 @@ public final class LeaseScope implements AutoCloseable {
 	}
 
 	/**
-	 * Return the leases that are bound to the current thread.
+	 * Return the leases that are bound to the current thread, such as those that have
+	 * outlived their method until its transaction ends.
 	 * @return the leases, the oldest first
 	 */
 	public static List<Lease> boundLeases() {

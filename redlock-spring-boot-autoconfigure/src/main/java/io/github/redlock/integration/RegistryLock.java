@@ -185,10 +185,11 @@ public class RegistryLock implements Lock {
 		if (reenter(hold, ttl)) {
 			return true;
 		}
+		// the loss has interrupted this thread, which may have handled that already
 		if (Thread.interrupted()) {
 			throw new InterruptedException(lostWhileHeld());
 		}
-		// a leader initiator now steps down without unlocking, and asks again later
+		// LockRegistryLeaderInitiator never unlocks after false, but tries again later
 		end(hold);
 		return false;
 	}
@@ -224,7 +225,7 @@ public class RegistryLock implements Lock {
 	 * @param hold the hold of this thread
 	 * @param ttl how long to hold the lock from now on, or {@code null} for as long as
 	 * the last time
-	 * @return {@code false} if the lock was lost
+	 * @return {@code false} if the lock was lost, which interrupts this thread once
 	 */
 	private boolean reenter(Hold hold, @Nullable Duration ttl) {
 		try {

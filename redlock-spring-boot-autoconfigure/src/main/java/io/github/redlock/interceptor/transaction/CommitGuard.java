@@ -180,7 +180,8 @@ public final class CommitGuard implements TransactionExecutionListener {
 		}
 	}
 
-	// Spring only marks the outer transaction for rollback, and that can be disabled
+	// Spring would keep the nested changes and only mark the outer transaction for
+	// rollback. With globalRollbackOnParticipationFailure off, they would be committed.
 	private static void rollBackToSavepoint(TransactionExecution transaction, LeaseLostException lost) {
 		try {
 			if (transaction instanceof AbstractTransactionStatus status && status.hasSavepoint()) {
@@ -188,7 +189,7 @@ public final class CommitGuard implements TransactionExecutionListener {
 			}
 		}
 		catch (TransactionException ex) {
-			// after an exception of this type, Spring would not mark it
+			// if this were thrown, Spring would not mark the outer transaction either
 			lost.addSuppressed(ex);
 		}
 	}
