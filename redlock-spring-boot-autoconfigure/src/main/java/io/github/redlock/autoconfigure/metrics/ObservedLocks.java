@@ -118,9 +118,9 @@ final class ObservedLocks implements QuorumObserver {
 
 		@Override
 		public Holding acquired(Lease lease, int rounds) {
+			this.context.end(lease, rounds);
+			logFailure(this.observation::stop);
 			return logFailure(() -> {
-				this.context.end(lease, rounds);
-				this.observation.stop();
 				HoldObservationContext held = new HoldObservationContext(lease);
 				// this thread belongs to the engine or to the previous holder of the lock
 				try (Observation.Scope scope = this.caller.openScope()) {
@@ -133,11 +133,9 @@ final class ObservedLocks implements QuorumObserver {
 
 		@Override
 		public void failed(Throwable failure, int rounds) {
-			logFailure(() -> {
-				this.context.end(null, rounds);
-				this.observation.error(failure);
-				this.observation.stop();
-			});
+			this.context.end(null, rounds);
+			logFailure(() -> this.observation.error(failure));
+			logFailure(this.observation::stop);
 		}
 
 	}

@@ -202,6 +202,22 @@ class RedLockObservationTests {
 		});
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "stop redlock.acquire", "error redlock.acquire" })
+	void failingHandlerHidesNoLaterStep(String step) {
+		this.runner.run((context) -> {
+			Failing handler = new Failing(step);
+			context.getBean(ObservationRegistry.class).observationConfig().observationHandler(handler);
+			RedLockClient redLock = context.getBean(RedLockClient.class);
+			try (Lease lease = redLock.lock("a").acquire()) {
+				assertThatExceptionOfType(LockBusyException.class)
+					.isThrownBy(() -> redLock.lock("a").waitFor(Duration.ZERO).acquire());
+			}
+			assertThat(handler.failed).isTrue();
+			assertThat(handler.stops).containsExactly("redlock.acquire", "redlock.acquire", "redlock.hold");
+		});
+	}
+
 	@Test
 	void backsOffWithoutLocksOrARegistry() {
 		this.runner.withPropertyValues("redlock.enabled=false")
@@ -292,6 +308,8 @@ class RedLockObservationTests {
 
 		private final String step;
 
+		private final Queue<String> stops = new ConcurrentLinkedQueue<>();
+
 		private volatile boolean failed;
 
 		Failing(String step) {
@@ -304,7 +322,13 @@ class RedLockObservationTests {
 		}
 
 		@Override
+		public void onError(Observation.Context context) {
+			failAt("error " + context.getName());
+		}
+
+		@Override
 		public void onStop(Observation.Context context) {
+			this.stops.add(context.getName());
 			failAt("stop " + context.getName());
 		}
 
