@@ -29,6 +29,7 @@ import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.master.Master.Withdrawal;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.QuorumCall;
+import io.github.redlock.quorum.round.QuorumSettings;
 import io.github.redlock.quorum.round.Round;
 import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.Futures;
@@ -133,14 +134,20 @@ final class LeaseKeeper {
 		return renewal;
 	}
 
-	// a retained lock that outlasts such an outage has a long atLeast, and is in no hurry
 	private Duration backOff() {
+		QuorumSettings settings = this.quorum.settings();
 		long now = this.quorum.clocks().nanoTime();
 		this.failingSince = (this.failures == 1) ? now : this.failingSince;
 		Duration longest = Durations.divide(interval(), MIN_RETRIES);
-		boolean longOutage = now - this.failingSince > this.quorum.settings().maxLease().toNanos();
-		return (this.retained && longOutage) ? longest
-				: Durations.min(this.quorum.settings().maxBackOff(this.failures), longest);
+		Duration pause = Durations.min(settings.maxBackOff(this.failures), longest);
+		if (this.retained) {
+			// a lock that outlasts a long outage has a long atLeast, and is in no hurry
+			return (now - this.failingSince > settings.maxLease().toNanos()) ? longest : pause;
+		}
+		// the retry must come before the lease ends, which may be well before the
+		// interval does
+		return Durations.min(pause,
+				Durations.max(Durations.divide(this.lease.remaining(), 2), settings.retryMinDelay()));
 	}
 
 	// each request for a retained lock covers the rest of atLeast, so that few suffice

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -89,10 +90,7 @@ class LateRenewalTests {
 	@Test
 	void slowRenewalDoesNotPostponeTheNextOne() {
 		Lease lease = acquire(PausedWorld.LEASE, null);
-		this.world.delayConfirmationOfRenewals(Duration.ofMillis(10));
-		while (this.world.renewals() == 0) {
-			this.world.run(Duration.ofMillis(1));
-		}
+		runUntilARenewalIsInFlight();
 		for (int pauses = 0; pauses < 2; pauses++) {
 			this.world.pauseAt(1, PausedWorld.LEASE.dividedBy(2));
 			assertThat(lease.isValid()).isTrue();
@@ -116,12 +114,21 @@ class LateRenewalTests {
 	@Test
 	void failedRenewalForALongerLeaseIsRetriedEvenIfAnEarlierOneSucceedsAfterIt() {
 		Lease lease = acquire(Duration.ofMillis(300), null);
-		this.world.delayConfirmationOfRenewals(Duration.ofMillis(10));
-		while (this.world.renewals() == 0) {
-			this.world.run(Duration.ofMillis(1));
-		}
+		runUntilARenewalIsInFlight();
 		this.world.loseRenewals(true);
 		assertThatExceptionOfType(RedLockException.class).isThrownBy(() -> lease.renew(PausedWorld.LEASE));
+		this.world.loseRenewals(false);
+		this.world.run(PausedWorld.LEASE);
+		assertThat(lease.isValid()).isTrue();
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 200, 230, 260, 290, 500, 1000 })
+	void failedRenewalForALongerLeaseIsRetriedUntilTheFormerOneEnds(int millis) {
+		Lease lease = acquire(Duration.ofMillis(millis), null);
+		this.world.loseRenewals(true);
+		assertThatExceptionOfType(RedLockException.class).isThrownBy(() -> lease.renew(PausedWorld.LEASE));
+		this.world.run(lease.remaining().minusMillis(20));
 		this.world.loseRenewals(false);
 		this.world.run(PausedWorld.LEASE);
 		assertThat(lease.isValid()).isTrue();
@@ -154,6 +161,13 @@ class LateRenewalTests {
 		this.world.process().breakLock("late");
 		this.world.run(PausedWorld.LEASE.dividedBy(3));
 		assertThat(lease.isLost()).isTrue();
+	}
+
+	private void runUntilARenewalIsInFlight() {
+		this.world.delayConfirmationOfRenewals(Duration.ofMillis(10));
+		while (this.world.renewals() == 0) {
+			this.world.run(Duration.ofMillis(1));
+		}
 	}
 
 	private Lease acquire(Duration length, @Nullable Duration maxHold) {
