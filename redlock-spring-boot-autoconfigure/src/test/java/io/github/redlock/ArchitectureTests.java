@@ -145,6 +145,7 @@ class ArchitectureTests {
 				"org.springframework.boot.actuate.audit..");
 		onlyIn(".autoconfigure.testcontainers", "org.testcontainers..", "org.springframework.boot.testcontainers..");
 		onlyIn(".autoconfigure.dockercompose", "org.springframework.boot.docker..");
+		onlyIn(".interceptor.transaction", "org.hibernate..", "org.springframework.orm..");
 	}
 
 	private static void onlyIn(String knowing, String... optional) {

@@ -275,7 +275,7 @@ public final class RedLockAutoConfiguration {
 		@Bean
 		@Conditional(BoundPropertyCondition.OnCommitGuard.class)
 		static TransactionListenerRegistrar redLockCommitGuardRegistrar() {
-			return new TransactionListenerRegistrar(new CommitGuard());
+			return new TransactionListenerRegistrar(CommitGuard::new);
 		}
 
 		@Bean
@@ -287,7 +287,7 @@ public final class RedLockAutoConfiguration {
 
 		@Bean
 		static TransactionListenerRegistrar redLockCommitPhaseRegistrar() {
-			return new TransactionListenerRegistrar(new CommitPhase());
+			return new TransactionListenerRegistrar(CommitPhase::new);
 		}
 
 		@Bean

@@ -24,7 +24,8 @@ import org.springframework.aot.hint.TypeReference;
 
 /**
  * Registers the Lua scripts as resources of applications that are compiled ahead of time,
- * and a field of Netty that is accessed by reflection.
+ * a field of Netty that is accessed by reflection, and the classes by which Hibernate is
+ * detected.
  */
 class RedLockRuntimeHints implements RuntimeHintsRegistrar {
 
@@ -32,7 +33,9 @@ class RedLockRuntimeHints implements RuntimeHintsRegistrar {
 	public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
 		hints.resources().registerPattern("io/github/redlock/redisson/*.lua");
 		hints.reflection()
-			.registerType(TypeReference.of("io.netty.util.HashedWheelTimer"), (type) -> type.withField("workerThread"));
+			.registerType(TypeReference.of("io.netty.util.HashedWheelTimer"), (type) -> type.withField("workerThread"))
+			.registerTypeIfPresent(classLoader, "org.hibernate.Transaction")
+			.registerTypeIfPresent(classLoader, "org.springframework.orm.jpa.EntityManagerHolder");
 	}
 
 }

@@ -35,6 +35,7 @@ import org.springframework.transaction.ReactiveTransaction;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.support.AbstractTransactionStatus;
 
 /**
@@ -42,8 +43,9 @@ import org.springframework.transaction.support.AbstractTransactionStatus;
  * lost. The transaction is rolled back, and its caller receives a
  * {@link LeaseLostException}.
  * <p>
- * The lease is checked immediately before the commit. The guard does not detect a process
- * pause after this check, or a commit that takes longer than the remaining lease.
+ * The lease is checked immediately before the commit, and again after the final flush if
+ * Hibernate commits. The guard does not detect a process pause after this check, or a
+ * commit that takes longer than the remaining lease.
  * <p>
  * A cancellation closes the leases, but does not stop a reactive commit. The guard
  * therefore {@linkplain Lease#deferRelease defers} their release until the commit has
@@ -62,6 +64,20 @@ public final class CommitGuard implements TransactionExecutionListener {
 	private static final ThreadLocal<@Nullable LeaseScope> nextScope = new ThreadLocal<>();
 
 	private final Map<TransactionExecution, Leases> begunUnder = Collections.synchronizedMap(new WeakHashMap<>());
+
+	/** The losses that were found after a flush, until their transactions have ended. */
+	private final Map<TransactionExecution, LeaseLostException> lostInFlush = Collections
+		.synchronizedMap(new WeakHashMap<>());
+
+	private final TransactionManager manager;
+
+	/**
+	 * Create a guard.
+	 * @param manager the transaction manager that calls it
+	 */
+	public CommitGuard(TransactionManager manager) {
+		this.manager = manager;
+	}
 
 	/**
 	 * Attribute the first transaction that an action begins to a scope. The action itself
@@ -110,12 +126,27 @@ public final class CommitGuard implements TransactionExecutionListener {
 	@Override
 	public void beforeCommit(TransactionExecution transaction) {
 		Leases leases = this.begunUnder.get(transaction);
+		// first, so that a concurrent release either waits or fails the check
+		if (leases != null && transaction instanceof ReactiveTransaction) {
+			leases.open.forEach((lease) -> lease.deferRelease(leases.transactionEnded));
+			pollForEnd(transaction, leases, System.nanoTime());
+		}
+		check(transaction, leases);
+		HibernateCommit.afterFlush(this.manager, transaction, () -> checkAfterFlush(transaction, leases));
+	}
+
+	private void checkAfterFlush(TransactionExecution transaction, @Nullable Leases leases) {
+		try {
+			check(transaction, leases);
+		}
+		catch (LeaseLostException ex) {
+			this.lostInFlush.put(transaction, ex);
+			throw ex;
+		}
+	}
+
+	private static void check(TransactionExecution transaction, @Nullable Leases leases) {
 		if (leases != null) {
-			// first, so that a concurrent release either waits or fails the check
-			if (transaction instanceof ReactiveTransaction) {
-				leases.open.forEach((lease) -> lease.deferRelease(leases.transactionEnded));
-				pollForEnd(transaction, leases, System.nanoTime());
-			}
 			check(transaction, leases.required, Lease::isValid);
 			check(transaction, leases.open, (lease) -> !lease.isLost());
 		}
@@ -132,11 +163,23 @@ public final class CommitGuard implements TransactionExecutionListener {
 	@Override
 	public void afterCommit(TransactionExecution transaction, @Nullable Throwable commitFailure) {
 		ended(transaction);
+		throwIfLostInFlush(transaction);
 	}
 
 	@Override
 	public void afterRollback(TransactionExecution transaction, @Nullable Throwable rollbackFailure) {
 		ended(transaction);
+		if (rollbackFailure == null) {
+			throwIfLostInFlush(transaction);
+		}
+	}
+
+	// otherwise, the caller would receive the loss wrapped in three other exceptions
+	private void throwIfLostInFlush(TransactionExecution transaction) {
+		LeaseLostException lost = this.lostInFlush.remove(transaction);
+		if (lost != null) {
+			throw lost;
+		}
 	}
 
 	private void ended(TransactionExecution transaction) {

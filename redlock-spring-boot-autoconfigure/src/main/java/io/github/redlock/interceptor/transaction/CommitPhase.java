@@ -18,6 +18,7 @@ package io.github.redlock.interceptor.transaction;
 
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -35,12 +36,26 @@ public final class CommitPhase implements TransactionExecutionListener {
 	private static final TransactionSynchronization MARK = new TransactionSynchronization() {
 	};
 
+	private final TransactionManager manager;
+
+	/**
+	 * Create a listener.
+	 * @param manager the transaction manager that calls it
+	 */
+	public CommitPhase(TransactionManager manager) {
+		this.manager = manager;
+	}
+
 	// called after beforeCommit and beforeCompletion of the synchronizations
 	@Override
 	public void beforeCommit(TransactionExecution transaction) {
 		if (transaction instanceof DefaultTransactionStatus status && status.isNewTransaction()
 				&& status.isNewSynchronization()) {
-			TransactionSynchronizationManager.registerSynchronization(MARK);
+			Runnable mark = () -> TransactionSynchronizationManager.registerSynchronization(MARK);
+			// the callbacks of entities still write in this transaction
+			if (!HibernateCommit.afterFlush(this.manager, transaction, mark)) {
+				mark.run();
+			}
 		}
 	}
 

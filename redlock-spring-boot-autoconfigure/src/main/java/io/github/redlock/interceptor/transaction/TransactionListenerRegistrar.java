@@ -19,6 +19,7 @@ package io.github.redlock.interceptor.transaction;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Function;
 
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,7 @@ import org.springframework.core.Ordered;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.TransactionManager;
 
 /**
  * Registers a listener with every transaction manager bean, after its existing listeners.
@@ -45,17 +47,17 @@ import org.springframework.transaction.TransactionExecutionListener;
 public final class TransactionListenerRegistrar
 		implements BeanPostProcessor, PriorityOrdered, BeanFactoryAware, SmartInitializingSingleton {
 
-	private final TransactionExecutionListener listener;
+	private final Function<TransactionManager, TransactionExecutionListener> factory;
 
 	private @Nullable BeanFactory parent;
 
 	/**
 	 * Create a registrar.
-	 * @param listener the listener; not registered if the transaction manager already has
-	 * one of the same class
+	 * @param factory creates the listener of a transaction manager, which is not
+	 * registered if the manager already has one of the same class
 	 */
-	public TransactionListenerRegistrar(TransactionExecutionListener listener) {
-		this.listener = listener;
+	public TransactionListenerRegistrar(Function<TransactionManager, TransactionExecutionListener> factory) {
+		this.factory = factory;
 	}
 
 	@Override
@@ -87,9 +89,10 @@ public final class TransactionListenerRegistrar
 	private void register(@Nullable Object bean) {
 		if (bean instanceof ConfigurableTransactionManager transactionManager) {
 			Collection<TransactionExecutionListener> present = transactionManager.getTransactionExecutionListeners();
-			if (present.stream().noneMatch(this.listener.getClass()::isInstance)) {
+			TransactionExecutionListener listener = this.factory.apply(transactionManager);
+			if (present.stream().noneMatch(listener.getClass()::isInstance)) {
 				List<TransactionExecutionListener> listeners = new ArrayList<>(present);
-				listeners.add(this.listener);
+				listeners.add(listener);
 				transactionManager.setTransactionExecutionListeners(listeners);
 			}
 		}

@@ -462,7 +462,9 @@ class CommitGuardTests {
 
 		@Bean
 		TransactionManager own(DataSource dataSource) {
-			return manager(dataSource, new CommitGuard(), LISTENER);
+			JdbcTransactionManager manager = new JdbcTransactionManager(dataSource);
+			manager.setTransactionExecutionListeners(List.of(new CommitGuard(manager), LISTENER));
+			return manager;
 		}
 
 	}

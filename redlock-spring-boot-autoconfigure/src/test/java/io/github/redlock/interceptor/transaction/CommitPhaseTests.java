@@ -128,7 +128,7 @@ class CommitPhaseTests {
 	void aTransactionStaysActiveAfterTheCommitOfAnotherManager() {
 		this.contexts.run((context) -> inTransaction(context, () -> {
 			JdbcTransactionManager other = new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:other"));
-			new TransactionListenerRegistrar(new CommitPhase()).postProcessAfterInitialization(other, "other");
+			new TransactionListenerRegistrar(CommitPhase::new).postProcessAfterInitialization(other, "other");
 			inTransaction(other, TransactionDefinition.PROPAGATION_REQUIRED, () -> {
 			});
 			assertRefused(context.getBean(Mails.class));
