@@ -19,14 +19,17 @@ package io.github.redlock.test.context;
 import java.util.List;
 import java.util.stream.StreamSupport;
 
+import io.github.redlock.RedLockClient;
 import io.github.redlock.autoconfigure.RedLockConnectionDetails;
 import io.github.redlock.autoconfigure.RedLockConnectionDetails.Node;
 import io.github.redlock.test.EmbeddedRedLock;
 import io.github.redlock.test.RedisMasters;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
@@ -41,6 +44,8 @@ import org.springframework.test.context.TestContextAnnotationUtils;
  */
 class EmbeddedConnectionDetailsFactory implements ContextCustomizerFactory {
 
+	private static final String BEAN_NAME = "embeddedRedLockConnectionDetails";
+
 	@Override
 	public @Nullable ContextCustomizer createContextCustomizer(Class<?> testClass,
 			List<ContextConfigurationAttributes> configAttributes) {
@@ -51,6 +56,12 @@ class EmbeddedConnectionDetailsFactory implements ContextCustomizerFactory {
 
 		@Override
 		public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration mergedConfig) {
+			ApplicationContext parent = context.getParent();
+			if (parent != null && !parent.containsBean(BEAN_NAME)
+					&& BeanFactoryUtils.beanNamesForTypeIncludingAncestors(parent, RedLockClient.class).length > 0) {
+				throw new IllegalStateException(
+						"The parent context would lock on its own masters, not on those of @EmbeddedRedLock: annotate the class that declares the parent, too");
+			}
 			context.addBeanFactoryPostProcessor(Customizer::replaceConnectionDetails);
 		}
 
@@ -63,8 +74,22 @@ class EmbeddedConnectionDetailsFactory implements ContextCustomizerFactory {
 			List<Node> nodes = StreamSupport.stream(masters.spliterator(), false)
 				.<Node>map((master) -> master::address)
 				.toList();
-			RedLockConnectionDetails embedded = () -> nodes;
-			beanFactory.registerSingleton("embeddedRedLockConnectionDetails", embedded);
+			beanFactory.registerSingleton(BEAN_NAME, new EmbeddedDetails(nodes));
+		}
+
+	}
+
+	private record EmbeddedDetails(List<Node> nodes) implements RedLockConnectionDetails {
+
+		@Override
+		public List<Node> getNodes() {
+			return this.nodes;
+		}
+
+		// those of a parent context, and those whose type is not known before they exist
+		@Override
+		public boolean replacesOthers() {
+			return true;
 		}
 
 	}

@@ -25,15 +25,19 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
+import io.github.redlock.KeyRules;
 import io.github.redlock.Lease;
 import io.github.redlock.LeaseLostException;
 import io.github.redlock.LeaseScope;
+import io.github.redlock.quorum.LockOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A lease for tests of code that calls {@link Lease#current()}. It acquires no lock and
- * never expires: only the test ends it.
+ * never expires: only the test ends it, and until then, {@link #remaining()} is 30
+ * seconds.
  *
  * <pre class="code">
  * TestLease.of("orders:42").run(() -&gt; service.pay(order));
@@ -56,6 +60,11 @@ public final class TestLease implements Lease {
 
 	private static final Duration REMAINING = Duration.ofSeconds(30);
 
+	private static final long MAX_TOKEN = (1L << 53) - 1;
+
+	/** Checks durations as a real lease does, except against the maximum lease. */
+	private static final LockOptions OPTIONS = new LockOptions(REMAINING, Duration.ZERO);
+
 	private static final AtomicLong lastToken = new AtomicLong();
 
 	private enum State {
@@ -74,6 +83,9 @@ public final class TestLease implements Lease {
 	// guarded by this
 	private final List<Runnable> lostActions = new ArrayList<>();
 
+	// guarded by this
+	private CompletableFuture<Void> pendingWork = CompletableFuture.allOf();
+
 	private TestLease(List<String> keys, long token) {
 		this.keys = keys;
 		this.token = token;
@@ -84,24 +96,25 @@ public final class TestLease implements Lease {
 	 * token.
 	 * @param keys the keys that {@link #keys()} returns
 	 * @return a valid lease
-	 * @throws IllegalArgumentException if there is no key
+	 * @throws IllegalArgumentException if there is no key, or an invalid one
 	 */
 	public static TestLease of(String... keys) {
 		if (keys.length == 0) {
 			throw new IllegalArgumentException("'keys' must not be empty: name what is locked");
 		}
-		return new TestLease(List.of(keys), lastToken.incrementAndGet());
+		return new TestLease(Stream.of(keys).map(KeyRules::check).distinct().toList(), lastToken.incrementAndGet());
 	}
 
 	/**
 	 * Create another lease on the same keys with a specific fencing token.
 	 * @param token the token that {@link #token()} returns
 	 * @return a new, valid lease
-	 * @throws IllegalArgumentException if the token is not positive
+	 * @throws IllegalArgumentException if the token is not positive, or not less than
+	 * 2<sup>53</sup>
 	 */
 	public TestLease token(long token) {
-		if (token <= 0) {
-			throw new IllegalArgumentException("'token' must be positive, but is " + token);
+		if (token <= 0 || token > MAX_TOKEN) {
+			throw new IllegalArgumentException("'token' must be positive and less than 2^53, but is " + token);
 		}
 		return new TestLease(this.keys, token);
 	}
@@ -150,11 +163,12 @@ public final class TestLease implements Lease {
 	private void end(@Nullable Throwable failure) {
 		LeaseLostException lost = isValid() ? null : lostException();
 		close();
-		if (lost != null && failure != null) {
-			failure.addSuppressed(lost);
-		}
-		else if (lost != null) {
+		if (lost != null && failure == null) {
 			throw lost;
+		}
+		boolean reported = failure instanceof LeaseLostException earlier && earlier.getKeys().equals(this.keys);
+		if (lost != null && failure != null && !reported) {
+			failure.addSuppressed(lost);
 		}
 	}
 
@@ -212,11 +226,13 @@ public final class TestLease implements Lease {
 
 	@Override
 	public void renew(Duration lease) {
+		OPTIONS.withLease(lease);
 		renew();
 	}
 
 	@Override
 	public void holdBetween(Duration atLeast, Duration atMost) {
+		OPTIONS.withMaxHold(atMost).withAtLeast(atLeast);
 		renew();
 	}
 
@@ -245,9 +261,12 @@ public final class TestLease implements Lease {
 		this.lostActions.remove(action);
 	}
 
-	// no other caller waits for this lease
 	@Override
-	public void deferRelease(CompletionStage<?> work) {
+	public synchronized void deferRelease(CompletionStage<?> work) {
+		if (this.state == State.HELD) {
+			this.pendingWork = CompletableFuture.allOf(this.pendingWork,
+					work.handle((result, failure) -> null).toCompletableFuture());
+		}
 	}
 
 	@Override
@@ -258,9 +277,9 @@ public final class TestLease implements Lease {
 	}
 
 	@Override
-	public CompletableFuture<Void> closeAsync() {
+	public synchronized CompletableFuture<Void> closeAsync() {
 		close();
-		return CompletableFuture.allOf();
+		return isLost() ? CompletableFuture.allOf() : this.pendingWork.copy();
 	}
 
 	private synchronized State state() {

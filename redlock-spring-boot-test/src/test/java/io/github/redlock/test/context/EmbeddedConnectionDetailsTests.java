@@ -17,6 +17,7 @@
 package io.github.redlock.test.context;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 import io.github.redlock.autoconfigure.RedLockConnectionDetails;
@@ -29,19 +30,42 @@ import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.service.connection.ConnectionDetails;
+import org.springframework.boot.test.context.SpringBootContextLoader;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.test.context.ContextConfiguration;
+import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextHierarchy;
+import org.springframework.test.context.MergedContextConfiguration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /**
  * Tests that a test with {@link EmbeddedRedLock} locks on the embedded masters only.
  */
 class EmbeddedConnectionDetailsTests {
+
+	@Test
+	void refusesAParentContextWithMastersOfItsOwn() {
+		new ApplicationContextRunner().withUserConfiguration(Production.class)
+			.withPropertyValues("redlock.mode=local")
+			.run((parent) -> {
+				ContextCustomizer customizer = new EmbeddedConnectionDetailsFactory()
+					.createContextCustomizer(WithAParentContext.class, List.of());
+				MergedContextConfiguration configuration = new MergedContextConfiguration(WithAParentContext.class,
+						null, null, null, new SpringBootContextLoader());
+				assertThatIllegalStateException()
+					.isThrownBy(() -> Objects.requireNonNull(customizer)
+						.customizeContext(new GenericApplicationContext(parent), configuration))
+					.withMessageContaining("annotate the class that declares the parent");
+			});
+	}
 
 	private static void assertUsesOnly(RedisMasters masters, QuorumLocks locks) {
 		assertThat(locks.checkMasters().join().stream().map(MasterStatus::name).collect(Collectors.joining(",")))
@@ -84,6 +108,11 @@ class EmbeddedConnectionDetailsTests {
 		@Bean
 		RedLockConnectionDetails production() {
 			return () -> List.of(() -> "redis://127.0.0.1:1");
+		}
+
+		@Bean
+		ConnectionDetails undeclared() {
+			return (RedLockConnectionDetails) () -> List.of(() -> "redis://127.0.0.1:2");
 		}
 
 	}

@@ -17,8 +17,10 @@
 package io.github.redlock.test.lease;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.Lease;
 import io.github.redlock.LeaseLostException;
@@ -54,6 +56,37 @@ class TestLeaseTests {
 		long token = TestLease.of("a").call(() -> Lease.current().token());
 		assertThat(TestLease.of("a").<Long>call(() -> Lease.current().token())).isGreaterThan(token);
 		assertThat(TestLease.of("a").token(7).<Long>call(() -> Lease.current().token())).isEqualTo(7);
+	}
+
+	@Test
+	void rejectsWhatARealLeaseRejects() {
+		TestLease lease = TestLease.of("a", "a");
+		assertThat(lease.keys()).containsExactly("a");
+		assertThatIllegalArgumentException().isThrownBy(() -> TestLease.of("a", " "));
+		assertThatIllegalArgumentException().isThrownBy(() -> lease.token(1L << 53));
+		assertThatIllegalArgumentException().isThrownBy(() -> lease.renew(Duration.ZERO));
+		assertThatIllegalArgumentException()
+			.isThrownBy(() -> lease.holdBetween(Duration.ofSeconds(10), Duration.ofSeconds(5)));
+	}
+
+	@Test
+	void releaseWaitsForDeferredWork() {
+		TestLease lease = TestLease.of("a");
+		CompletableFuture<String> work = new CompletableFuture<>();
+		lease.deferRelease(work);
+		CompletableFuture<Void> released = lease.closeAsync();
+		assertThat(released).isNotDone();
+		work.completeExceptionally(new IOException());
+		assertThat(released).isCompleted();
+	}
+
+	@Test
+	void reportsALossOnce() {
+		TestLease lease = TestLease.of("a");
+		assertThatExceptionOfType(LeaseLostException.class).isThrownBy(() -> lease.run(() -> {
+			lease.lose();
+			lease.renew();
+		})).satisfies((ex) -> assertThat(ex).hasNoSuppressedExceptions());
 	}
 
 	@Test
