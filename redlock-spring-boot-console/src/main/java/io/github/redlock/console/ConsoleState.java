@@ -49,6 +49,9 @@ class ConsoleState {
 	/** Limits the load if a master has many keys. */
 	private static final Duration MAX_SCAN_TIME = Duration.ofMillis(100);
 
+	/** After this long without a scan, a lease that has elapsed counts as ended. */
+	private static final Duration MAX_SCAN_GAP = SCAN_INTERVAL.multipliedBy(5);
+
 	private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
 	private static final int MAX_LOCKS = 500;
@@ -76,6 +79,9 @@ class ConsoleState {
 	// guarded by this
 	private long scannedAt = System.nanoTime() - SCAN_INTERVAL.toNanos();
 
+	/** When the last successful scan began. Guarded by this. */
+	private long succeededAt = this.scannedAt;
+
 	// guarded by this
 	private @Nullable String problem;
 
@@ -93,18 +99,26 @@ class ConsoleState {
 	 */
 	synchronized State describe(@Nullable String key) {
 		List<MasterStatus> masters = this.locks.checkMasters().join();
+		forgetOutdatedLocks();
 		scan(masters);
 		long now = System.nanoTime();
 		List<Lock> all = this.found.values()
 			.stream()
 			.map((each) -> each.at(now))
-			.filter((lock) -> lock.remaining() == null || lock.remaining() > 0)
 			.sorted(Comparator.comparing(Lock::key))
 			.toList();
 		return new State(masters.stream().map(ConsoleState::master).toList(), MasterStatus.countVoting(masters),
 				this.locks.majority(), all.size(), all.stream().limit(MAX_LOCKS).toList(), this.problem,
-				(key != null && !key.isBlank()) ? lookUp(key.trim()) : null, this.timeline.seconds(),
+				(key != null && !key.isBlank()) ? lookUpAsTyped(key) : null, this.timeline.seconds(),
 				this.timeline.losses());
+	}
+
+	// while scans continue, only they tell whether a lock has expired or was renewed
+	private void forgetOutdatedLocks() {
+		long now = System.nanoTime();
+		if (now - this.succeededAt > MAX_SCAN_GAP.toNanos()) {
+			this.found.values().removeIf((each) -> Long.valueOf(0).equals(each.at(now).remaining()));
+		}
 	}
 
 	private void scan(List<MasterStatus> masters) {
@@ -138,6 +152,7 @@ class ConsoleState {
 			}
 			while (!this.cursor.equals(LockScan.START) && System.nanoTime() - now < MAX_SCAN_TIME.toNanos());
 			this.problem = null;
+			this.succeededAt = now;
 			if (this.cursor.equals(LockScan.START)) {
 				this.found.values().removeIf((each) -> each.pass < this.pass);
 				this.pass++;
@@ -150,6 +165,12 @@ class ConsoleState {
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
 		}
+	}
+
+	// spaces around a key are usually pasted by mistake, but may belong to it
+	private LookedUp lookUpAsTyped(String key) {
+		LookedUp exact = lookUp(key);
+		return (exact.lock() != null || key.equals(key.trim())) ? exact : lookUp(key.trim());
 	}
 
 	private LookedUp lookUp(String key) {
@@ -188,7 +209,8 @@ class ConsoleState {
 
 		private Lock at(long now) {
 			Long remaining = (this.lock.remaining() != null)
-					? this.lock.remaining().toMillis() - TimeUnit.NANOSECONDS.toMillis(now - this.at) : null;
+					? Math.max(0, this.lock.remaining().toMillis() - TimeUnit.NANOSECONDS.toMillis(now - this.at))
+					: null;
 			return new Lock(this.lock.key(), this.lock.instance(), remaining, this.lock.token(), this.lock.waiting(),
 					!this.lock.isForeign());
 		}
@@ -235,7 +257,7 @@ class ConsoleState {
 	 * @param key the key
 	 * @param instance the name of the holder's instance, or {@code null}
 	 * @param remaining the milliseconds until it expires, or {@code null} if it never
-	 * does
+	 * does; zero if it has expired or been renewed since it was found
 	 * @param token the last fencing token that was issued for the key
 	 * @param waiting the number of waiting instances
 	 * @param dated whether the holder has received the token, so that it is the time of

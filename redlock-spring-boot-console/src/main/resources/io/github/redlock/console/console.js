@@ -80,7 +80,7 @@ async function breakLock(key) {
 function row(lock) {
   const created = element('tr');
   created.append(element('td', lock.key), element('td', lock.instance ?? 'unknown'), element('td', heldFor(lock)),
-    element('td', duration(lock.remaining)), element('td', lock.waiting), element('td', lock.token));
+    element('td', lock.remaining === 0 ? 'unknown' : duration(lock.remaining)), element('td', lock.waiting), element('td', lock.token));
   const action = element('td');
   if (body.dataset.locks) {
     const button = element('button', 'Break');
@@ -157,7 +157,7 @@ async function refresh() {
 
 find('search').addEventListener('submit', (event) => {
   event.preventDefault();
-  searched = find('key').value.trim();
+  searched = find('key').value;
   refresh();
 });
 document.addEventListener('visibilitychange', refresh);

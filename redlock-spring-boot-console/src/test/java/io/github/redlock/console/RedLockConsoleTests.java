@@ -167,8 +167,7 @@ class RedLockConsoleTests {
 	@Test
 	void queriesTheMastersAtMostEveryTwoSeconds() throws Exception {
 		start(EXPOSED, "redlock.node-timeout=1s");
-		ConsoleState state = new ConsoleState(this.context.getBean(QuorumLocks.class),
-				this.context.getBean(Masters.class), this.context.getBean(RedLockClient.class), new Timeline());
+		ConsoleState state = newState();
 		try (Lease lease = this.context.getBean(RedLockClient.class).lock("first").acquire()) {
 			assertThat(state.describe(null).found()).isOne();
 			try (Lease second = this.context.getBean(RedLockClient.class).lock("second").acquire()) {
@@ -182,14 +181,40 @@ class RedLockConsoleTests {
 	}
 
 	@Test
+	void listsARenewedLockWhoseLeaseIsShorterThanTheTimeBetweenScans() {
+		start(EXPOSED, "redlock.node-timeout=200ms");
+		ConsoleState state = newState();
+		try (Lease lease = this.context.getBean(RedLockClient.class)
+			.lock("short")
+			.lease(Duration.ofMillis(1500))
+			.waitFor(Duration.ofSeconds(10))
+			.acquire()) {
+			await().until(() -> state.describe(null).found() == 1);
+			await().during(Duration.ofSeconds(3))
+				.atMost(Duration.ofSeconds(4))
+				.failFast(() -> state.describe(null).found() == 0)
+				.until(lease::isValid);
+		}
+	}
+
+	@Test
+	void looksUpAKeyWithAndWithoutTheSpacesAroundIt() {
+		start(EXPOSED, "redlock.node-timeout=1s");
+		try (Lease lease = this.context.getBean(RedLockClient.class).lock(List.of("plain", "spaced ")).acquire()) {
+			for (String key : List.of("plain ", "spaced ")) {
+				assertThat(newState().describe(key).lookedUp()).extracting("lock.token").isEqualTo(lease.token());
+			}
+		}
+	}
+
+	@Test
 	void findsAllLocksAmongManyKeys() throws Exception {
 		try (RedisMasters full = RedisMasters.start(3)) {
 			start(EXPOSED, "redlock.nodes=" + full.nodes(), "redlock.node-timeout=1s");
 			for (RedisMaster master : full) {
 				create(master, "EVAL \"for i = 1, 30000 do redis.call('set', 'other:' .. i, 1) end return 1\" 0");
 			}
-			ConsoleState state = new ConsoleState(this.context.getBean(QuorumLocks.class),
-					this.context.getBean(Masters.class), this.context.getBean(RedLockClient.class), new Timeline());
+			ConsoleState state = newState();
 			List<String> keys = IntStream.range(0, 50).mapToObj((i) -> "held:" + i).toList();
 			try (Lease lease = this.context.getBean(RedLockClient.class).lock(keys).acquire()) {
 				// with 5000 keys every two seconds, it would take 12 s
@@ -198,6 +223,11 @@ class RedLockConsoleTests {
 			}
 			this.context.close();
 		}
+	}
+
+	private ConsoleState newState() {
+		return new ConsoleState(this.context.getBean(QuorumLocks.class), this.context.getBean(Masters.class),
+				this.context.getBean(RedLockClient.class), new Timeline());
 	}
 
 	private static void create(RedisMaster master, String command) throws IOException {
