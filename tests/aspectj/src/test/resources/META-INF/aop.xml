@@ -3,6 +3,7 @@
 <aspectj>
 	<aspects>
 		<aspect name="io.github.redlock.woven.Audit"/>
+		<aspect name="io.github.redlock.woven.Remote$Other"/>
 	</aspects>
 	<weaver>
 		<include within="io.github.redlock.woven..*"/>

@@ -164,6 +164,15 @@ public class LockedMethods {
 	}
 
 	/**
+	 * Let a woven method run without a lock, although its class is annotated.
+	 * @param method the method
+	 * @param beanClass the class of the bean
+	 */
+	void exempt(Method method, Class<?> beanClass) {
+		this.exempt.put(new MethodClassKey(method, beanClass), true);
+	}
+
+	/**
 	 * Return the type that stands for the class of a bean. The class of a JDK proxy has
 	 * another name in each run.
 	 * @param type the class of the bean

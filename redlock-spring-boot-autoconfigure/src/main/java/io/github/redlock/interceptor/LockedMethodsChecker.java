@@ -32,11 +32,17 @@ import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.aop.Advisor;
+import org.springframework.aop.PointcutAdvisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.FactoryBean;
+import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 import org.springframework.beans.factory.support.MergedBeanDefinitionPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.PriorityOrdered;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.util.ClassUtils;
@@ -47,14 +53,21 @@ import org.springframework.util.function.SingletonSupplier;
  * Resolves every {@link RedLocked @RedLocked} method when its bean is created, so that a
  * mistake fails the startup and not a later call. Rejects methods that would run without
  * their lock.
+ * <p>
+ * Spring first registers this post-processor before those that create proxies, so that it
+ * sees beans that are created too early for them. Later, Spring moves it behind them, so
+ * that it sees all other beans in their final form.
  */
-abstract class LockedMethodsChecker implements MergedBeanDefinitionPostProcessor {
+abstract class LockedMethodsChecker
+		implements MergedBeanDefinitionPostProcessor, SmartInstantiationAwareBeanPostProcessor, PriorityOrdered {
 
 	static final String ON_CLASS = " If the annotation is on the class, move it to the methods that need a lock.";
 
 	private static final Log logger = LogFactory.getLog(LockedMethodsChecker.class);
 
 	private static final String RETRYABLE = "org.springframework.resilience.annotation.Retryable";
+
+	private static final String TRANSACTION_INTERCEPTOR = "org.springframework.transaction.interceptor.TransactionInterceptor";
 
 	private final SingletonSupplier<LockedMethods> methods;
 
@@ -72,6 +85,11 @@ abstract class LockedMethodsChecker implements MergedBeanDefinitionPostProcessor
 	}
 
 	@Override
+	public int getOrder() {
+		return LOWEST_PRECEDENCE;
+	}
+
+	@Override
 	public void postProcessMergedBeanDefinition(RootBeanDefinition definition, Class<?> type, String beanName) {
 		Method factoryMethod = definition.getResolvedFactoryMethod();
 		if (factoryMethod != null && lockedMethods(factoryMethod.getDeclaringClass()).contains(factoryMethod)) {
@@ -84,6 +102,10 @@ abstract class LockedMethodsChecker implements MergedBeanDefinitionPostProcessor
 		Class<?> type = targetClass(bean);
 		lockedMethods(type).forEach((method) -> check(method, type));
 		return bean;
+	}
+
+	LockedMethods methods() {
+		return this.methods.obtain();
 	}
 
 	static Class<?> targetClass(Object bean) {
@@ -100,12 +122,45 @@ abstract class LockedMethodsChecker implements MergedBeanDefinitionPostProcessor
 		if (isFactoryMethod(method, type)) {
 			throw factoryMethod(method, type);
 		}
-		LockedMethod resolved = this.methods.obtain().get(method, type);
+		LockedMethod resolved = methods().get(method, type);
 		Duration atLeast = resolved.atLeast();
 		if (atLeast != null && !atLeast.isZero() && this.checkedForRetries.add(method) && isRetried(method, type)) {
 			logger.warn("The method " + resolved
 					+ " keeps its lock after a failure (atLeast), so @Retryable finds it busy, and the failure is lost: put @Retryable on a method of another bean that this one calls");
 		}
+	}
+
+	/**
+	 * Check that the transaction of an asynchronous method begins under its lock. For
+	 * other methods, {@code redlock.transaction.on-active} applies.
+	 * @param method the method
+	 * @param type the class of the bean
+	 * @param bean the bean as others receive it
+	 * @throws InvalidRedLockedException if a proxy begins the transaction first
+	 */
+	void checkTransactionOrder(Method method, Class<?> type, Object bean) {
+		if (!(methods().get(method, type).execution() instanceof BlockingExecution)
+				&& isTransactionOutside(method, type, bean)) {
+			throw refused(method, type,
+					"asynchronous, and its transaction begins before its lock: it would run outside the transaction, or commit after the release",
+					"Move @Transactional to a method of another bean that this one calls. Or weave transactions as well if the locks are woven, and otherwise set 'redlock.aspect.order' below the order of transactions.");
+		}
+	}
+
+	private static boolean isTransactionOutside(Method method, Class<?> type, Object bean) {
+		for (Object layer = bean; layer instanceof Advised proxy; layer = AopProxyUtils.getSingletonTarget(layer)) {
+			for (Advisor advisor : proxy.getAdvisors()) {
+				if (advisor instanceof RedLockedAdvisor) {
+					return false;
+				}
+				if (advisor.getAdvice().getClass().getName().equals(TRANSACTION_INTERCEPTOR)
+						&& advisor instanceof PointcutAdvisor transactional && !isNotInherited(method)
+						&& transactional.getPointcut().getMethodMatcher().matches(method, type)) {
+					return true;
+				}
+			}
+		}
+		return false;
 	}
 
 	private static boolean isRetried(Method method, Class<?> type) {

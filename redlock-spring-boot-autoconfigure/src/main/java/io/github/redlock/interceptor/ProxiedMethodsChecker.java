@@ -37,10 +37,8 @@ import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
-import org.springframework.core.PriorityOrdered;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.util.ClassUtils;
@@ -50,15 +48,10 @@ import org.springframework.util.function.SingletonSupplier;
  * Checks that every call of a {@link RedLocked @RedLocked} method passes through a proxy,
  * if proxies apply the locks. The bean must have a proxy that intercepts the method, and
  * the container must not call the method on the target.
- * <p>
- * Spring first registers this post-processor before those that create proxies, so that it
- * sees beans that are created too early for them. Later, Spring moves it behind them, so
- * that it sees all other beans in their final form.
  *
  * @since 0.1.0
  */
-public class ProxiedMethodsChecker extends LockedMethodsChecker
-		implements SmartInstantiationAwareBeanPostProcessor, SmartInitializingSingleton, PriorityOrdered {
+public class ProxiedMethodsChecker extends LockedMethodsChecker implements SmartInitializingSingleton {
 
 	private static final Log logger = LogFactory.getLog(ProxiedMethodsChecker.class);
 
@@ -85,11 +78,6 @@ public class ProxiedMethodsChecker extends LockedMethodsChecker
 	public ProxiedMethodsChecker(SingletonSupplier<LockedMethods> methods, DefaultListableBeanFactory beanFactory) {
 		super(methods);
 		this.beanFactory = beanFactory;
-	}
-
-	@Override
-	public int getOrder() {
-		return LOWEST_PRECEDENCE;
 	}
 
 	@Override
@@ -162,6 +150,7 @@ public class ProxiedMethodsChecker extends LockedMethodsChecker
 			for (Method method : methods) {
 				check(method, type);
 				checkIntercepted(method, type, exposed, target, beanName);
+				checkTransactionOrder(method, type, exposed);
 				if (exposed != bean && isCalledByPostProcessor(method)) {
 					throw calledByContainer(method, type,
 							"Remove the circular reference of the bean '" + beanName + "'.");

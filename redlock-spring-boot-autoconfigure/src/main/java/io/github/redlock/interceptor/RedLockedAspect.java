@@ -85,14 +85,15 @@ public final class RedLockedAspect {
 	private static @Nullable Object invoke(ProceedingJoinPoint joinPoint) throws Throwable {
 		RedLockedInterceptor interceptor = current;
 		Method method = ((MethodSignature) joinPoint.getSignature()).getMethod();
-		if (interceptor == null) {
-			if (everBound) {
-				throw new IllegalStateException(
-						"The lock of " + method + " cannot be acquired: its application has been closed");
-			}
-			return joinPoint.proceed();
+		Invocation invocation = new WovenInvocation(joinPoint);
+		if (interceptor != null) {
+			return interceptor.invoke(method, invocation);
 		}
-		return interceptor.invoke(method, new WovenInvocation(joinPoint));
+		if (everBound && LockedMethods.isLocked(method, RedLockedInterceptor.beanClass(method, invocation))) {
+			throw new IllegalStateException(
+					"The lock of " + method + " cannot be acquired: its application has been closed");
+		}
+		return joinPoint.proceed();
 	}
 
 	/**

@@ -16,15 +16,25 @@
 
 package io.github.redlock.interceptor;
 
+import java.io.IOException;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 import io.github.redlock.RedLocked;
 
+import org.springframework.aop.scope.ScopedObject;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.KotlinDetector;
+import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -35,6 +45,10 @@ import org.springframework.util.function.SingletonSupplier;
  */
 public class WovenMethodsChecker extends LockedMethodsChecker {
 
+	private static final String ASPECT = "io/github/redlock/interceptor/RedLockedAspect";
+
+	private final Map<Method, Boolean> woven = new ConcurrentHashMap<>();
+
 	/**
 	 * Create a checker.
 	 * @param methods supplies the cache of resolved methods on first use
@@ -44,26 +58,88 @@ public class WovenMethodsChecker extends LockedMethodsChecker {
 	}
 
 	@Override
+	public void postProcessMergedBeanDefinition(RootBeanDefinition definition, Class<?> type, String beanName) {
+		super.postProcessMergedBeanDefinition(definition, type, beanName);
+		Class<?> userClass = ClassUtils.getUserClass(type);
+		for (Method method : lockedMethods(userClass)) {
+			// otherwise, a busy lock would fail or skip the injection
+			if (!LockedMethods.isAnnotated(method, userClass)
+					&& ContainerCallbacks.isInjection(method, userClass, definition)) {
+				methods().exempt(method, userClass);
+			}
+		}
+	}
+
+	// in a circular reference, only this method sees the proxy
+	@Override
+	public Object getEarlyBeanReference(Object bean, String beanName) {
+		return postProcessAfterInitialization(bean, beanName);
+	}
+
+	@Override
+	public Object postProcessAfterInitialization(Object bean, String beanName) {
+		if (bean instanceof ScopedObject) {
+			// its targets are beans of their own
+			return bean;
+		}
+		Class<?> type = targetClass(bean);
+		for (Method method : lockedMethods(type)) {
+			// again, since the product of a FactoryBean is not initialized
+			check(method, type);
+			checkTransactionOrder(method, type, bean);
+		}
+		for (Class<?> implemented : bean.getClass().getInterfaces()) {
+			// the target of a Spring Data repository does not implement its interface
+			if (!implemented.isAssignableFrom(type)) {
+				lockedMethods(implemented).forEach((method) -> check(method, implemented));
+			}
+		}
+		return bean;
+	}
+
+	@Override
 	void check(Method method, Class<?> type) {
 		super.check(method, type);
 		if (KotlinDetector.isSuspendingFunction(method)) {
 			throw unguarded(method, type, "AspectJ cannot lock suspending functions. Return a Mono or a Flow instead.");
 		}
-		if (!isWoven(method)) {
+		if (!this.woven.computeIfAbsent(method, WovenMethodsChecker::isWoven)) {
 			throw unguarded(method, type,
 					"Weave the class with AspectJ, and put the annotation on this method itself or on its class; or remove the property 'redlock.aspect.mode'.");
 		}
 	}
 
-	// another aspect may have woven the method, so the annotation must be there as well
+	// another aspect may have woven the method, so this one must match it as well
 	private static boolean isWoven(Method method) {
 		Class<?> type = method.getDeclaringClass();
-		return (isAnnotated(method) || isAnnotated(type))
-				&& Arrays.stream(type.getDeclaredMethods()).anyMatch((each) -> isBodyOf(method, each));
+		List<String> bodies = Arrays.stream(type.getDeclaredMethods())
+			.filter((each) -> isBodyOf(method, each))
+			.map(Method::getName)
+			.toList();
+		return (isAnnotated(method) || isAnnotated(type)) && !bodies.isEmpty()
+				&& !isBuiltWithoutTheAspect(type, bodies);
 	}
 
+	// the pointcut matches one level of meta-annotations
 	private static boolean isAnnotated(AnnotatedElement element) {
-		return MergedAnnotations.from(element).isPresent(RedLocked.class);
+		MergedAnnotation<RedLocked> annotation = MergedAnnotations.from(element).get(RedLocked.class);
+		return annotation.isPresent() && annotation.getDistance() <= 1;
+	}
+
+	/**
+	 * Return whether a method was woven only during the build, and only with other
+	 * aspects: the class file has all of its bodies, but does not name this aspect.
+	 */
+	private static boolean isBuiltWithoutTheAspect(Class<?> type, List<String> bodies) {
+		try {
+			String content = new ClassPathResource(ClassUtils.getClassFileName(type), type)
+				.getContentAsString(StandardCharsets.ISO_8859_1);
+			return bodies.stream().allMatch(content::contains) && !content.contains(ASPECT);
+		}
+		catch (IOException ex) {
+			// a native image has no class files
+			return false;
+		}
 	}
 
 	/**

@@ -92,6 +92,16 @@ class TransactionOrderTests {
 			.withPropertyValues(LOCK_INSIDE, "redlock.transaction.on-active=after-completion"))).isZero();
 	}
 
+	@Test
+	void refusesAnAsynchronousMethodIfTheLockIsInsideTheTransaction() {
+		ApplicationContextRunner contexts = this.contexts.withBean(AsynchronousCounter.class);
+		contexts.withUserConfiguration(Transactions.class).run((context) -> assertThat(context).hasNotFailed());
+		contexts.withUserConfiguration(EarlyTransactions.class)
+			.run((context) -> assertThat(context).getFailure()
+				.rootCause()
+				.hasMessageContaining("its transaction begins before its lock"));
+	}
+
 	private int lostUpdates(ApplicationContextRunner contexts) {
 		JdbcTemplate jdbc = new JdbcTemplate(this.database);
 		jdbc.execute("create table counter (amount int)");
@@ -133,6 +143,16 @@ class TransactionOrderTests {
 			int amount = this.jdbc.queryForObject("select amount from counter", Integer.class);
 			this.reads.note();
 			this.jdbc.update("update counter set amount = ?", amount + 1);
+		}
+
+	}
+
+	static class AsynchronousCounter {
+
+		@RedLocked
+		@Transactional
+		CompletableFuture<Void> increment() {
+			return CompletableFuture.allOf();
 		}
 
 	}

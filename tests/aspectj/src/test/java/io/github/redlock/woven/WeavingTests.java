@@ -40,7 +40,9 @@ import reactor.core.scheduler.Schedulers;
 
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.ApplicationContext;
+import org.springframework.core.Ordered;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -208,6 +210,45 @@ class WeavingTests {
 	}
 
 	@Test
+	void startupFailsIfOnlyAnotherAspectMatchesAMethod() {
+		Applications.of(masters, "aspectj", Remote.class)
+			.run((application) -> assertThat(application.getStartupFailure()).rootCause()
+				.hasMessageContaining("Remote.far")
+				.hasMessageContaining("it would run without its lock"));
+	}
+
+	@Test
+	void guardsAMethodThatIsCalledWithSuper() {
+		withTill((till) -> new Branch().pay("a", WeavingTests::keys));
+	}
+
+	@Test
+	void guardsAMethodThatIsCalledBeforeThePostProcessorsExist() {
+		List<String> keys = new ArrayList<>();
+		Applications.of(masters, "aspectj", Till.class).withBean(Early.class, () -> {
+			keys.add(new Till().pay("a", WeavingTests::keys));
+			return new Early();
+		}).run((application) -> assertThat(keys).containsExactly("till:a"));
+	}
+
+	@Test
+	void injectsAnAnnotatedClassWhileItsLockIsBusy() {
+		withTill((till) -> {
+			try (Lease held = current.getBean(RedLockClient.class).lock("report").acquire()) {
+				assertThat(current.getAutowireCapableBeanFactory().createBean(Report.class).till).isSameAs(till);
+				assertThat(held.isValid()).isTrue();
+			}
+			return till.pay("a", WeavingTests::keys);
+		});
+	}
+
+	@Test
+	void methodWithoutALockStillRunsAfterTheShutdown() {
+		withTill((till) -> till.pay("a", WeavingTests::keys));
+		assertThat(new Stall.Item(7).price()).isEqualTo(7);
+	}
+
+	@Test
 	void latestApplicationAcquiresTheLocksUntilItCloses() {
 		Till[] woven = new Till[1];
 		withTill((outer) -> {
@@ -243,6 +284,15 @@ class WeavingTests {
 
 	private static String keys() {
 		return String.join(",", Lease.current().keys());
+	}
+
+	private static final class Early implements BeanPostProcessor, Ordered {
+
+		@Override
+		public int getOrder() {
+			return HIGHEST_PRECEDENCE;
+		}
+
 	}
 
 }
