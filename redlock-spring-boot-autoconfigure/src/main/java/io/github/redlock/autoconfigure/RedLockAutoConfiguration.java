@@ -27,7 +27,9 @@ import io.github.redlock.interceptor.ProxiedMethodsChecker;
 import io.github.redlock.interceptor.RedLockedAdvisor;
 import io.github.redlock.interceptor.RedLockedAspectBinding;
 import io.github.redlock.interceptor.RedLockedInterceptor;
+import io.github.redlock.interceptor.TransactionDetector;
 import io.github.redlock.interceptor.WovenMethodsChecker;
+import io.github.redlock.interceptor.transaction.AttributeTransactionDetector;
 import io.github.redlock.interceptor.transaction.CommitGuard;
 import io.github.redlock.interceptor.transaction.CommitPhase;
 import io.github.redlock.interceptor.transaction.ReactiveTransactionPostProcessor;
@@ -221,8 +223,9 @@ public final class RedLockAutoConfiguration {
 		@Bean
 		@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 		static ProxiedMethodsChecker redLockedMethodsChecker(ObjectProvider<LockedMethods> methods,
-				DefaultListableBeanFactory beanFactory) {
-			return new ProxiedMethodsChecker(SingletonSupplier.of(methods::getObject), beanFactory);
+				ObjectProvider<TransactionDetector> transactions, DefaultListableBeanFactory beanFactory) {
+			return new ProxiedMethodsChecker(SingletonSupplier.of(methods::getObject),
+					transactions.getIfAvailable(() -> TransactionDetector.NONE), beanFactory);
 		}
 
 		@Bean
@@ -262,8 +265,9 @@ public final class RedLockAutoConfiguration {
 		@Bean
 		@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 		static WovenMethodsChecker redLockedMethodsChecker(ObjectProvider<LockedMethods> methods,
-				RedLockedAspectBinding binding) {
-			return new WovenMethodsChecker(SingletonSupplier.of(methods::getObject));
+				ObjectProvider<TransactionDetector> transactions, RedLockedAspectBinding binding) {
+			return new WovenMethodsChecker(SingletonSupplier.of(methods::getObject),
+					transactions.getIfAvailable(() -> TransactionDetector.NONE));
 		}
 
 	}
@@ -283,6 +287,12 @@ public final class RedLockAutoConfiguration {
 		@ConditionalOnClass(name = "reactor.core.publisher.Flux")
 		static ReactiveTransactionPostProcessor redLockReactiveTransactions() {
 			return new ReactiveTransactionPostProcessor();
+		}
+
+		@Bean
+		@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+		static TransactionDetector redLockTransactionDetector() {
+			return new AttributeTransactionDetector();
 		}
 
 		@Bean

@@ -153,13 +153,35 @@ public class LockedMethods {
 	}
 
 	/**
+	 * Return the description of a woven method. If the class of the bean overrides it, it
+	 * was called with {@code super}, and its own annotation applies.
+	 * @param method the method
+	 * @param beanClass the class of the bean
+	 * @return the description
+	 * @throws InvalidRedLockedException if the method cannot work as declared
+	 */
+	LockedMethod getWoven(Method method, Class<?> beanClass) {
+		MethodClassKey key = new MethodClassKey(method, beanClass);
+		LockedMethod known = this.resolved.get(key);
+		return (known != null) ? known
+				: this.resolved.computeIfAbsent(key, (absent) -> resolveWoven(method, beanClass));
+	}
+
+	private LockedMethod resolveWoven(Method method, Class<?> beanClass) {
+		Class<?> targetClass = userType(beanClass, method);
+		boolean overridden = !AopUtils.getMostSpecificMethod(method, targetClass).equals(method);
+		MergedAnnotation<RedLocked> own = overridden ? find(method, method.getDeclaringClass()) : null;
+		return (own != null) ? this.resolver.resolve(method, targetClass, own) : resolve(method, beanClass);
+	}
+
+	/**
 	 * Return whether no annotation applies to a woven method.
 	 * @param method the method
 	 * @param beanClass the class of the bean
 	 * @return whether it runs without a lock
 	 */
 	boolean isExempt(Method method, Class<?> beanClass) {
-		return this.exempt.computeIfAbsent(new MethodClassKey(method, beanClass),
+		return this.exempt.computeIfAbsent(new MethodClassKey(method, ClassUtils.getUserClass(beanClass)),
 				(key) -> !isLocked(method, beanClass));
 	}
 

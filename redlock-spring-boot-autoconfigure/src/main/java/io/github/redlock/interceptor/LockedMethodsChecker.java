@@ -33,7 +33,6 @@ import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.Advisor;
-import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
@@ -67,9 +66,9 @@ abstract class LockedMethodsChecker
 
 	private static final String RETRYABLE = "org.springframework.resilience.annotation.Retryable";
 
-	private static final String TRANSACTION_INTERCEPTOR = "org.springframework.transaction.interceptor.TransactionInterceptor";
-
 	private final SingletonSupplier<LockedMethods> methods;
+
+	private final TransactionDetector transactions;
 
 	/** Beans of other scopes than singleton are checked again and again. */
 	private final Set<Method> checkedForRetries = ConcurrentHashMap.newKeySet();
@@ -79,9 +78,11 @@ abstract class LockedMethodsChecker
 	/**
 	 * Create a checker.
 	 * @param methods supplies the cache of resolved methods on first use
+	 * @param transactions recognizes the advisors of transactions
 	 */
-	LockedMethodsChecker(SingletonSupplier<LockedMethods> methods) {
+	LockedMethodsChecker(SingletonSupplier<LockedMethods> methods, TransactionDetector transactions) {
 		this.methods = methods;
+		this.transactions = transactions;
 	}
 
 	@Override
@@ -147,15 +148,13 @@ abstract class LockedMethodsChecker
 		}
 	}
 
-	private static boolean isTransactionOutside(Method method, Class<?> type, Object bean) {
+	private boolean isTransactionOutside(Method method, Class<?> type, Object bean) {
 		for (Object layer = bean; layer instanceof Advised proxy; layer = AopProxyUtils.getSingletonTarget(layer)) {
 			for (Advisor advisor : proxy.getAdvisors()) {
 				if (advisor instanceof RedLockedAdvisor) {
 					return false;
 				}
-				if (advisor.getAdvice().getClass().getName().equals(TRANSACTION_INTERCEPTOR)
-						&& advisor instanceof PointcutAdvisor transactional && !isNotInherited(method)
-						&& transactional.getPointcut().getMethodMatcher().matches(method, type)) {
+				if (!isNotInherited(method) && this.transactions.requiresTransaction(advisor, method, type)) {
 					return true;
 				}
 			}

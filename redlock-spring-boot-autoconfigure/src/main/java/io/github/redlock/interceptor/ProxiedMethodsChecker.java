@@ -73,10 +73,12 @@ public class ProxiedMethodsChecker extends LockedMethodsChecker implements Smart
 	/**
 	 * Create a checker.
 	 * @param methods supplies the cache of resolved methods on first use
+	 * @param transactions recognizes the advisors of transactions
 	 * @param beanFactory provides the other post-processors
 	 */
-	public ProxiedMethodsChecker(SingletonSupplier<LockedMethods> methods, DefaultListableBeanFactory beanFactory) {
-		super(methods);
+	public ProxiedMethodsChecker(SingletonSupplier<LockedMethods> methods, TransactionDetector transactions,
+			DefaultListableBeanFactory beanFactory) {
+		super(methods, transactions);
 		this.beanFactory = beanFactory;
 	}
 

@@ -85,11 +85,11 @@ public final class RedLockedAspect {
 	private static @Nullable Object invoke(ProceedingJoinPoint joinPoint) throws Throwable {
 		RedLockedInterceptor interceptor = current;
 		Method method = ((MethodSignature) joinPoint.getSignature()).getMethod();
-		Invocation invocation = new WovenInvocation(joinPoint);
 		if (interceptor != null) {
-			return interceptor.invoke(method, invocation);
+			return interceptor.invoke(method, new WovenInvocation(joinPoint));
 		}
-		if (everBound && LockedMethods.isLocked(method, RedLockedInterceptor.beanClass(method, invocation))) {
+		if (everBound
+				&& LockedMethods.isLocked(method, RedLockedInterceptor.beanClass(method, joinPoint.getTarget()))) {
 			throw new IllegalStateException(
 					"The lock of " + method + " cannot be acquired: its application has been closed");
 		}

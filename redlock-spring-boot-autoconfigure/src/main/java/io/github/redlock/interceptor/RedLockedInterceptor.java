@@ -70,25 +70,17 @@ public class RedLockedInterceptor implements MethodInterceptor {
 	 * @throws Throwable the failure for the caller
 	 */
 	@Nullable Object invoke(Method method, Invocation invocation) throws Throwable {
-		Class<?> beanClass = beanClass(method, invocation);
+		Class<?> beanClass = beanClass(method, invocation.target());
 		if (invocation.isWoven() && this.methods.get().isExempt(method, beanClass)) {
 			return invocation.proceed();
 		}
-		LockedMethod locked = this.methods.get().get(method, beanClass);
+		LockedMethod locked = invocation.isWoven() ? this.methods.get().getWoven(method, beanClass)
+				: this.methods.get().get(method, beanClass);
 		return locked.execution().run(new LockedCall(locked, invocation, this.client.get(), this.executor.get()));
 	}
 
-	/**
-	 * Return the class in which to look for the annotation of a method.
-	 * @param method the method
-	 * @param invocation the call
-	 * @return the class of the target, unless the method is static or was called with
-	 * {@code super}
-	 */
-	static Class<?> beanClass(Method method, Invocation invocation) {
-		Object target = invocation.target();
-		if (target == null || (invocation.isWoven()
-				&& !AopUtils.getMostSpecificMethod(method, target.getClass()).equals(method))) {
+	static Class<?> beanClass(Method method, @Nullable Object target) {
+		if (target == null) {
 			return method.getDeclaringClass();
 		}
 		Class<?> innermost = AopUtils.getTargetClass(target);

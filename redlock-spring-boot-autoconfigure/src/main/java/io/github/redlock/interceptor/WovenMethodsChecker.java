@@ -52,9 +52,10 @@ public class WovenMethodsChecker extends LockedMethodsChecker {
 	/**
 	 * Create a checker.
 	 * @param methods supplies the cache of resolved methods on first use
+	 * @param transactions recognizes the advisors of transactions
 	 */
-	public WovenMethodsChecker(SingletonSupplier<LockedMethods> methods) {
-		super(methods);
+	public WovenMethodsChecker(SingletonSupplier<LockedMethods> methods, TransactionDetector transactions) {
+		super(methods, transactions);
 	}
 
 	@Override
@@ -83,18 +84,22 @@ public class WovenMethodsChecker extends LockedMethodsChecker {
 			return bean;
 		}
 		Class<?> type = targetClass(bean);
-		for (Method method : lockedMethods(type)) {
-			// again, since the product of a FactoryBean is not initialized
-			check(method, type);
-			checkTransactionOrder(method, type, bean);
-		}
+		// again, since the product of a FactoryBean is not initialized
+		checkMethodsOf(type, bean);
 		for (Class<?> implemented : bean.getClass().getInterfaces()) {
 			// the target of a Spring Data repository does not implement its interface
 			if (!implemented.isAssignableFrom(type)) {
-				lockedMethods(implemented).forEach((method) -> check(method, implemented));
+				checkMethodsOf(implemented, bean);
 			}
 		}
 		return bean;
+	}
+
+	private void checkMethodsOf(Class<?> type, Object bean) {
+		for (Method method : lockedMethods(type)) {
+			check(method, type);
+			checkTransactionOrder(method, type, bean);
+		}
 	}
 
 	@Override

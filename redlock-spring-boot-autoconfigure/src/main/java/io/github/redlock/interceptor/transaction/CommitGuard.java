@@ -174,7 +174,11 @@ public final class CommitGuard implements TransactionExecutionListener {
 		}
 	}
 
-	// otherwise, the caller would receive the loss wrapped in three other exceptions
+	/**
+	 * Replace the exception in which Hibernate and Spring have wrapped a loss. Spring
+	 * reports a rollback if it can translate that exception, and a failed commit
+	 * otherwise.
+	 */
 	private void throwIfLostInFlush(TransactionExecution transaction) {
 		LeaseLostException lost = this.lostInFlush.remove(transaction);
 		if (lost != null) {

@@ -41,6 +41,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 
@@ -102,6 +103,13 @@ class TransactionOrderTests {
 				.hasMessageContaining("its transaction begins before its lock"));
 	}
 
+	@Test
+	void acceptsAnAsynchronousMethodThatOptsOutOfTransactions() {
+		this.contexts.withBean(WithoutTransaction.class)
+			.withUserConfiguration(EarlyTransactions.class)
+			.run((context) -> assertThat(context).hasNotFailed());
+	}
+
 	private int lostUpdates(ApplicationContextRunner contexts) {
 		JdbcTemplate jdbc = new JdbcTemplate(this.database);
 		jdbc.execute("create table counter (amount int)");
@@ -152,6 +160,17 @@ class TransactionOrderTests {
 		@RedLocked
 		@Transactional
 		CompletableFuture<Void> increment() {
+			return CompletableFuture.allOf();
+		}
+
+	}
+
+	@Transactional
+	static class WithoutTransaction {
+
+		@RedLocked
+		@Transactional(propagation = Propagation.NOT_SUPPORTED)
+		CompletableFuture<Void> report() {
 			return CompletableFuture.allOf();
 		}
 

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 import io.github.redlock.RedLocked;
 
 /**
- * Overrides a guarded method with another lock, and calls it.
+ * Overrides guarded methods, and calls them.
  */
 public class Branch extends Till {
 
@@ -29,6 +29,12 @@ public class Branch extends Till {
 	@RedLocked(name = "branch")
 	<T> T pay(String account, Supplier<T> body) {
 		return super.pay(account, body);
+	}
+
+	@Override
+	@RedLocked
+	<T> T balance(Supplier<T> body) {
+		return super.balance(body);
 	}
 
 }

@@ -74,6 +74,11 @@ public class Till implements Counter<String> {
 		return body.get();
 	}
 
+	@RedLocked
+	<T> T balance(Supplier<T> body) {
+		return body.get();
+	}
+
 	@TillLocked
 	<T> T payAs(String account, Supplier<T> body) {
 		return body.get();

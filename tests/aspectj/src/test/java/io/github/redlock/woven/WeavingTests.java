@@ -223,6 +223,12 @@ class WeavingTests {
 	}
 
 	@Test
+	void methodThatIsCalledWithSuperIsNamedAfterTheClassOfTheObject() {
+		Applications.of(masters, "aspectj", Till.class)
+			.run((application) -> assertThat(new Branch().balance(WeavingTests::keys)).isEqualTo("Branch.balance"));
+	}
+
+	@Test
 	void guardsAMethodThatIsCalledBeforeThePostProcessorsExist() {
 		List<String> keys = new ArrayList<>();
 		Applications.of(masters, "aspectj", Till.class).withBean(Early.class, () -> {
