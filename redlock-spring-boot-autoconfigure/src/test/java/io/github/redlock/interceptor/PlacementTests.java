@@ -311,7 +311,12 @@ class PlacementTests {
 
 	private static <T> T proxy(Class<T> type) {
 		return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] { type },
-				(proxy, method, arguments) -> method.getName().equals("work") ? locked() : method.getName()));
+				(proxy, method, arguments) -> switch (method.getName()) {
+					case "work" -> locked();
+					case "hashCode" -> System.identityHashCode(proxy);
+					case "equals" -> proxy == arguments[0];
+					default -> method.getName();
+				}));
 	}
 
 	private static List<String> locked() {
