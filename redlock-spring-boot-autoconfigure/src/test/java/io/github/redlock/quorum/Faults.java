@@ -136,12 +136,15 @@ final class Faults {
 
 	/**
 	 * Let a minority of the masters fail permanently, preferably those that do not vote
-	 * again yet. All others are then required and reachable.
+	 * again yet. One whose clock is erratic belongs to that minority in any case. All
+	 * others are then required and reachable.
 	 */
 	void failMinority() {
 		this.clients.forEach(SimulatedClient::makeNetworkReliable);
 		this.masters.stream()
-			.sorted(Comparator.comparing(SimulatedMaster::votes))
+			.sorted(Comparator.comparing(SimulatedMaster::isClockErratic)
+				.reversed()
+				.thenComparing(SimulatedMaster::votes))
 			.limit(this.maxFaultyMasters)
 			.forEach(this::fail);
 	}

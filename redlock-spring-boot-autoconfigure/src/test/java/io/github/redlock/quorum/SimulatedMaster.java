@@ -346,12 +346,16 @@ final class SimulatedMaster {
 		return this.clockEverSet;
 	}
 
+	boolean isClockErratic() {
+		return this.stepChance > 0;
+	}
+
 	boolean isClockAlwaysSet() {
 		return this.stepChance == 1;
 	}
 
 	private void stepIfErratic() {
-		if (this.stepChance > 0 && this.world.chance(this.stepChance)) {
+		if (isClockErratic() && this.world.chance(this.stepChance)) {
 			double micros = LARGEST_UNDETECTED_STEP * Math.pow(3000, this.world.random.nextDouble());
 			setClock((long) (this.world.chance(0.5) ? micros : -micros));
 		}
