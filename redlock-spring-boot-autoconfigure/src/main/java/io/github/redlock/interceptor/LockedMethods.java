@@ -140,31 +140,32 @@ public class LockedMethods {
 	}
 
 	/**
-	 * Return the description of a locked method.
-	 * @param method the method
+	 * Return the description of a locked method that the class of the bean does not
+	 * override, which is the same whether or not it is woven.
+	 * @param method the most specific method
 	 * @param beanClass the class of the bean
 	 * @return the description
 	 * @throws InvalidRedLockedException if the method cannot work as declared
 	 */
 	LockedMethod get(Method method, Class<?> beanClass) {
-		MethodClassKey key = new MethodClassKey(method, beanClass);
-		LockedMethod known = this.resolved.get(key);
-		return (known != null) ? known : this.resolved.computeIfAbsent(key, (absent) -> resolve(method, beanClass));
+		return get(method, beanClass, false);
 	}
 
 	/**
-	 * Return the description of a woven method. If the class of the bean overrides it, it
-	 * was called with {@code super}, and its own annotation applies.
+	 * Return the description of a locked method that is called. For a proxy, an
+	 * overridden method stands for its override. A woven one was called with
+	 * {@code super}, so its own annotation applies.
 	 * @param method the method
 	 * @param beanClass the class of the bean
+	 * @param woven whether it is woven, which is the same for all calls in an application
 	 * @return the description
 	 * @throws InvalidRedLockedException if the method cannot work as declared
 	 */
-	LockedMethod getWoven(Method method, Class<?> beanClass) {
+	LockedMethod get(Method method, Class<?> beanClass, boolean woven) {
 		MethodClassKey key = new MethodClassKey(method, beanClass);
 		LockedMethod known = this.resolved.get(key);
-		return (known != null) ? known
-				: this.resolved.computeIfAbsent(key, (absent) -> resolveWoven(method, beanClass));
+		return (known != null) ? known : this.resolved.computeIfAbsent(key,
+				(absent) -> woven ? resolveWoven(method, beanClass) : resolve(method, beanClass));
 	}
 
 	private LockedMethod resolveWoven(Method method, Class<?> beanClass) {

@@ -51,7 +51,7 @@ import org.springframework.util.function.SingletonSupplier;
 /**
  * Resolves every {@link RedLocked @RedLocked} method when its bean is created, so that a
  * mistake fails the startup and not a later call. Rejects methods that would run without
- * their lock.
+ * their lock. Overridden methods are not checked.
  * <p>
  * Spring first registers this post-processor before those that create proxies, so that it
  * sees beans that are created too early for them. Later, Spring moves it behind them, so

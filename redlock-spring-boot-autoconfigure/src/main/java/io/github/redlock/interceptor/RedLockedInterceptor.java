@@ -74,8 +74,7 @@ public class RedLockedInterceptor implements MethodInterceptor {
 		if (invocation.isWoven() && this.methods.get().isExempt(method, beanClass)) {
 			return invocation.proceed();
 		}
-		LockedMethod locked = invocation.isWoven() ? this.methods.get().getWoven(method, beanClass)
-				: this.methods.get().get(method, beanClass);
+		LockedMethod locked = this.methods.get().get(method, beanClass, invocation.isWoven());
 		return locked.execution().run(new LockedCall(locked, invocation, this.client.get(), this.executor.get()));
 	}
 

@@ -121,12 +121,12 @@ public class WovenMethodsChecker extends LockedMethodsChecker {
 			.filter((each) -> isBodyOf(method, each))
 			.map(Method::getName)
 			.toList();
-		return (isAnnotated(method) || isAnnotated(type)) && !bodies.isEmpty()
+		return (matchesPointcut(method) || matchesPointcut(type)) && !bodies.isEmpty()
 				&& !isBuiltWithoutTheAspect(type, bodies);
 	}
 
 	// the pointcut matches one level of meta-annotations
-	private static boolean isAnnotated(AnnotatedElement element) {
+	private static boolean matchesPointcut(AnnotatedElement element) {
 		MergedAnnotation<RedLocked> annotation = MergedAnnotations.from(element).get(RedLocked.class);
 		return annotation.isPresent() && annotation.getDistance() <= 1;
 	}
