@@ -189,8 +189,8 @@ public final class Round {
 		this.voting = false;
 		try {
 			if (!this.verdict.isDone() && decision != Verdict.WON) {
-				// only a process that has lost to other callers keeps its place
-				release(decision.isContended());
+				// a process keeps its place only if a majority has voted in time
+				release(decision.isContended() || decision == Verdict.UNCONFIRMED);
 			}
 		}
 		finally {

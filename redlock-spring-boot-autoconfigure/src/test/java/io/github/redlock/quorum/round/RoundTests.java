@@ -189,6 +189,19 @@ class RoundTests implements Clocks {
 	}
 
 	@Test
+	void processKeepsItsPlaceIfAMasterFailsBeforeItConfirmsTheToken() {
+		RecordingMaster refusing = RecordingMaster
+			.answering(new Busy(Duration.ofSeconds(5), 1, "other", QueueState.NONE, null, false));
+		List<RecordingMaster> masters = List.of(refusing, RecordingMaster.answering(new Granted(Long.MAX_VALUE - 1)),
+				RecordingMaster.answering(new Granted(Long.MAX_VALUE)));
+		CompletableFuture<Verdict> verdict = this.loop.submit(round(quorum(masters), REQUEST)::begin);
+		masters.get(1).confirmed.complete(true);
+		masters.get(2).confirmed.completeExceptionally(new IllegalStateException("Connection reset"));
+		assertThat(verdict).isCompletedWithValue(Verdict.UNCONFIRMED);
+		assertThat(refusing.calls).as("a release would leave the queue").containsExactly("acquire");
+	}
+
+	@Test
 	void missingQuorumDoesNotLookLikeAHeldLock() {
 		List<RecordingMaster> masters = List.of(new RecordingMaster(), new RecordingMaster(), new RecordingMaster());
 		CompletableFuture<Verdict> verdict = this.loop.submit(round(quorum(masters), REQUEST)::begin);
