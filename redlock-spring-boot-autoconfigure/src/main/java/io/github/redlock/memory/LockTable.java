@@ -285,9 +285,10 @@ public final class LockTable {
 		for (String key : request.keys()) {
 			ProcessQueue queue = queue(key);
 			queue.enter(request.process(), request.ticket(), now);
+			boolean evicted = queue.evict(now);
 			if (!anyHeld) {
-				reserved = Math.max(reserved,
-						queue.reserve(request.process(), now, (first) -> this.publisher.publish(key, first, 0)));
+				reserved = Math.max(reserved, queue.reserve(request.process(), evicted, now,
+						(summoned) -> this.publisher.publish(key, summoned, 0)));
 			}
 			QueueState state = queue.state();
 			others = Math.max(others, state.others());
@@ -297,7 +298,7 @@ public final class LockTable {
 			request.keys()
 				.stream()
 				.filter((key) -> !isHeld(key))
-				.forEach((key) -> queue(key).reserveIfFirst(request.process(), now));
+				.forEach((key) -> queue(key).markBlockedIfFirst(request.process(), now));
 		}
 		return new Reserved((reserved != ProcessQueue.INDEFINITELY) ? micros(reserved) : null, token,
 				new QueueState(others, last));
@@ -325,14 +326,15 @@ public final class LockTable {
 
 	/**
 	 * Notify the first processes in the queue of a free key, since some of them may have
-	 * crashed. Nobody is notified if the key was already free and reserved.
+	 * crashed. Nobody is notified if the key was already free, and the first one is
+	 * blocked.
 	 * @param released whether the key was held until now
-	 * @param loser a process that has lost a split vote and is still waiting; then only
-	 * the first process is notified, unless it is this one
+	 * @param loser a process that has lost a round and is still waiting; then only the
+	 * first process is notified, unless it is this one
 	 */
 	private void announce(String key, boolean released, @Nullable String loser) {
 		List<String> processes = isHeld(key) ? List.of() : waiting(key);
-		if (processes.isEmpty() || (!released && queue(key).isReservedForFirst())) {
+		if (processes.isEmpty() || (!released && queue(key).isFirstBlocked(this.clock.getAsLong()))) {
 			return;
 		}
 		int notified = Math.min(processes.size(), (loser != null) ? 1 : MAX_NOTIFIED);
@@ -378,7 +380,8 @@ public final class LockTable {
 
 		/**
 		 * Announce to a process that a key is free.
-		 * @param ahead how many processes are ahead of it in the queue
+		 * @param ahead how many processes are ahead of it in the queue, or zero if it
+		 * must ask now
 		 */
 		void publish(String key, String process, int ahead);
 

@@ -5,8 +5,8 @@
 --   {lock}                      hash: owner -> lease in ms and name of the instance; expires with the lease, as Redisson's locks do
 --   redlock:token:{lock}        the largest fencing token
 --   redlock:queue:{lock}        sorted set: the processes that wait for the lock, by their tickets; the smallest one is first
---   redlock:asked:{lock}        sorted set: the same processes, by the second of their last request
---   redlock:turn:{lock}         the process for which the free lock is reserved, until when, for how many ms in total, and why
+--   redlock:deadline:{lock}     sorted set: the same processes, by the time at which they are evicted unless they ask again
+--   redlock:blocked:{lock}:{process}  the lock is free and this process is the first, but it waits for another lock
 --   redlock:void:{lock}:{owner} a tombstone: this owner has released the lock, so later requests for it are refused
 -- and for itself. A run is the identity of the server since its start or, for the primary of a group, since its promotion:
 --   redlock:member              the run that may vote
@@ -188,40 +188,57 @@ local function queues()
   end
   local call = redis.call
 
-  -- Notifies a process that a lock is free, and how many processes are ahead of it.
+  -- Notifies a process that a lock is free, and how many processes are ahead of it. With 0, it asks for the lock now.
   local function announce(lock, process, ahead)
     call('publish', '{redlock}:process:' .. process, ahead .. ' ' .. lock)
   end
 
   local function leave(lock, process)
     call('zrem', 'redlock:queue:' .. lock, process)
-    call('zrem', 'redlock:asked:' .. lock, process)
+    call('zrem', 'redlock:deadline:' .. lock, process)
   end
 
-  local function is_reserved_for(lock, process)
-    return string.match(call('get', 'redlock:turn:' .. lock) or '', '%S+') == process
+  -- Returns how many ms a process needs to answer an announcement. The caller's own timeout may be too short for a distant one.
+  local function reservation(process)
+    return tonumber(string.sub(process, 9), 16) or 1
   end
 
-  -- Enters a process into the queue of a lock, or raises its ticket. Its reservation, if any, is cleared: it has asked, so it
-  -- must not be evicted when that reservation expires.
-  -- Waiting processes ask once a second. One that has not asked for ten seconds has crashed, and is removed.
+  -- Removes the processes whose deadlines have passed. Returns whether there were any.
+  local function evict(lock, time)
+    local now, evicted = time[1] * 1000000 + time[2], false
+    while true do
+      local earliest = call('zrange', 'redlock:deadline:' .. lock, '0', '0', 'withscores')
+      if not earliest[1] or tonumber(earliest[2]) > now then
+        return evicted
+      end
+      leave(lock, earliest[1])
+      evicted = true
+    end
+  end
+
+  -- Enters a process into the queue of a lock, or raises its ticket. It asks once a second, and has crashed if it stops for ten seconds.
   local function enter(lock, process, ticket, time)
-    local queue, asked, second = 'redlock:queue:' .. lock, 'redlock:asked:' .. lock, (time or call('time'))[1]
+    time = time or call('time')
+    local queue, deadlines, now = 'redlock:queue:' .. lock, 'redlock:deadline:' .. lock, time[1] * 1000000 + time[2]
     if tonumber(call('zscore', queue, process) or 0) < tonumber(ticket) then
       call('zadd', queue, ticket, process)
     end
     -- first, so that a process can keep waiting on a master whose memory is full: it accepts this write, and then all further ones
     call('pexpire', queue, '10000')
-    call('zadd', asked, second, process)
-    call('pexpire', asked, '10000')
-    local oldest = call('zrange', asked, '0', '0', 'withscores')
-    while second - oldest[2] > 10 do
-      leave(lock, oldest[1])
-      oldest = call('zrange', asked, '0', '0', 'withscores')
-    end
-    if is_reserved_for(lock, process) then
-      call('del', 'redlock:turn:' .. lock)
-    end
+    call('zadd', deadlines, string.format('%.0f', now + (10000 + reservation(process)) * 1000), process)
+    call('pexpire', deadlines, '10000')
+    call('del', 'redlock:blocked:' .. lock .. ':' .. process)
+  end
+
+  -- A blocked process keeps its free locks until its next request, which follows within RetrySchedule.POLL_INTERVAL.
+  local function mark_blocked(lock, process)
+    call('set', 'redlock:blocked:' .. lock .. ':' .. process, '1', 'px', 1000 + reservation(process))
+  end
+
+  -- More than the whole time is left if the clock was set back.
+  local function is_blocked(lock, process)
+    local left = call('pttl', 'redlock:blocked:' .. lock .. ':' .. process)
+    return left > 0 and left <= 1000 + reservation(process)
   end
 
   -- Returns whether each of the locks has a queue in which the process is the first, with this ticket.
@@ -235,20 +252,18 @@ local function queues()
     return true
   end
 
-  -- Removes the first process from the queues of its locks, and ends its reservations. Returns the largest ticket before that.
-  local function dequeue(first, last, process)
-    local largest_ticket = 0
+  -- Removes the first process from the queues of its locks. Returns the largest ticket in them, including its own.
+  local function dequeue(first, last, process, ticket, time)
+    local largest_ticket = tonumber(ticket)
     for i = first, last do
-      largest_ticket = math.max(largest_ticket, call('zrange', 'redlock:queue:' .. KEYS[i], '-1', '-1', 'withscores')[2])
       leave(KEYS[i], process)
-      if is_reserved_for(KEYS[i], process) then
-        call('del', 'redlock:turn:' .. KEYS[i])
-      end
+      evict(KEYS[i], time)
+      largest_ticket = math.max(largest_ticket, call('zrange', 'redlock:queue:' .. KEYS[i], '-1', '-1', 'withscores')[2] or 0)
     end
     return largest_ticket
   end
 
-  -- After a round that was lost to other callers, the process is still waiting, so it enters the queue of a lock that it has released.
+  -- After a lost round, the process may still be waiting. Then it enters the queue of a lock that it has released.
   -- Otherwise, it leaves the queue, unless it has a newer ticket by now. If the lock is free, the first eight processes in the queue are
   -- notified of their position, or only the first one if this process is still waiting.
   local function after_release(lock, process, ticket, stay_queued, released)
@@ -265,8 +280,8 @@ local function queues()
     if not head or call('exists', lock) == 1 then
       return
     end
-    -- the first process already knows that the lock is free if it has released it, or has a reservation
-    if (stay_queued and head == process) or (not released and is_reserved_for(lock, head)) then
+    -- the first process already knows that the lock is free if it has released it, or is blocked
+    if (stay_queued and head == process) or (not released and is_blocked(lock, head)) then
       return
     end
     -- backwards, since Redis writes to the last of these connections first
@@ -286,7 +301,8 @@ local function queues()
     return ahead
   end
 
-  queue_functions = {announce = announce, enter = enter, leave = leave, is_head = is_head, dequeue = dequeue,
+  queue_functions = {announce = announce, enter = enter, leave = leave, evict = evict, reservation = reservation,
+      mark_blocked = mark_blocked, is_blocked = is_blocked, is_head = is_head, dequeue = dequeue,
       after_release = after_release, join = join}
   return queue_functions
 end
@@ -296,41 +312,35 @@ local function occupancy(time)
   local call = redis.call
   local counts_renewals
 
-  -- Returns for how many ms a free lock is reserved for a process. The caller's own timeout may be too short for a distant one.
-  local function full_reservation(process)
-    return tonumber(string.sub(process, 9), 16) or 1
-  end
-
-  -- Reserves a free lock for a process. The kind is 'next' if it is expected to acquire the lock, or 'blocked' if it waits for another one.
-  local function reserve(lock, process, ms, kind)
-    local turn = string.format('%s %.0f %s %s', process, time[1] * 1000000 + time[2] + ms * 1000, ms, kind)
-    call('set', 'redlock:turn:' .. lock, turn, 'px', 10000 + ms)
-  end
-
-  -- Reserves a free lock for the first process in its queue, and announces that. A process whose reservation has expired is removed.
-  -- Returns for how many us the lock is reserved: 0 if the calling process has become the first, infinity if the first one is blocked.
-  local function reserve_or_evict(lock, process)
-    local queue, limit = 'redlock:queue:' .. lock, math.huge
-    local head = call('zrange', queue, '0', '0')[1]
-    local reserved_for, reserved_until, length, kind = string.match(call('get', 'redlock:turn:' .. lock) or '', '(%S+) (%d+) (%d+) ?(%a*)')
-    if reserved_for == head then
-      -- more than the whole reservation is left if the clock was set back
-      local left = reserved_until - time[1] * 1000000 - time[2]
-      if left > 0 and left <= length * 1000 then
-        return kind == 'blocked' and math.huge or left
-      end
-      queues().leave(lock, head)
-      head = call('zrange', queue, '0', '0')[1]
-      -- Others may have crashed with it. A distant process may miss this shorter reservation, but keeps its ticket.
-      limit = math.ceil(math.min(length, full_reservation(reserved_for)) / 2)
+  -- Tells a process to ask now, and shortens its deadline to its reservation, unless that was done before. Returns how many us are left.
+  local function summon(lock, process)
+    local deadlines, now = 'redlock:deadline:' .. lock, time[1] * 1000000 + time[2]
+    local left, reservation = (call('zscore', deadlines, process) or math.huge) - now, queues().reservation(process) * 1000
+    if left > reservation then
+      call('zadd', deadlines, string.format('%.0f', now + reservation), process)
+      queues().announce(lock, process, 0)
     end
-    if head == process then
+    return math.min(left, reservation)
+  end
+
+  -- Reserves a free lock for the first process in its queue. That process is summoned, and so are the next 31 if this request has evicted
+  -- any: they may have crashed together. Returns for how many us the lock is reserved: 0 if the calling process is the first, infinity if
+  -- the first one is blocked.
+  local function reserve(lock, process, evicted)
+    local waiting = call('zrange', 'redlock:queue:' .. lock, '0', evicted and '31' or '0')
+    if waiting[1] == process then
       return 0
     end
-    local reservation = math.min(full_reservation(head), limit)
-    reserve(lock, head, reservation, 'next')
-    queues().announce(lock, head, 0)
-    return reservation * 1000
+    if queues().is_blocked(lock, waiting[1]) then
+      return math.huge
+    end
+    local left = summon(lock, waiting[1])
+    for position = 2, #waiting do
+      if waiting[position] ~= process then
+        summon(lock, waiting[position])
+      end
+    end
+    return left
   end
 
   -- Enters a process into the queues of all its locks. 'held' is whether others hold any of them.
@@ -340,18 +350,17 @@ local function occupancy(time)
     for i = first, last do
       local queue = 'redlock:queue:' .. KEYS[i]
       queues().enter(KEYS[i], process, ticket, time)
-      if not held and call('zrank', queue, process) > 0 then
-        reserved = math.max(reserved, reserve_or_evict(KEYS[i], process))
+      local evicted = queues().evict(KEYS[i], time)
+      if not held then
+        reserved = math.max(reserved, reserve(KEYS[i], process, evicted))
       end
       others = math.max(others, call('zcard', queue) - 1)
       largest_ticket = math.max(largest_ticket, tonumber(call('zrange', queue, '-1', '-1', 'withscores')[2]))
     end
     if last > first and (held or reserved > 0) then
-      -- the free locks wait for the next request of the process, which follows within RetrySchedule.POLL_INTERVAL
-      local poll_interval = 1000
       for i = first, last do
         if call('exists', KEYS[i]) == 0 and call('zrank', 'redlock:queue:' .. KEYS[i], process) == 0 then
-          reserve(KEYS[i], process, poll_interval + full_reservation(process), 'blocked')
+          queues().mark_blocked(KEYS[i], process)
         end
       end
     end
@@ -510,7 +519,7 @@ local function acquire(time, first, last, owner, lease, proposal, retention, tic
   -- A shortcut for contend, for the usual hand-over. is_head proves that each lock has a queue. If 'existing' has counted nothing else,
   -- there is neither a holder nor a tombstone. The ticket must match, since a newer one may move the process back in the queue.
   if ticket ~= '0' and existing == last - first + 1 and queues().is_head(first, last, string.sub(owner, 1, 12), ticket) then
-    largest_ticket = queues().dequeue(first, last, string.sub(owner, 1, 12))
+    largest_ticket = queues().dequeue(first, last, string.sub(owner, 1, 12), ticket, time)
   elseif existing > 0 then
     if call('exists', tombstone) == 1 then
       return 'released'

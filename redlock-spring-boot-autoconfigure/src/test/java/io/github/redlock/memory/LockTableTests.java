@@ -163,6 +163,28 @@ class LockTableTests {
 		assertThat(this.micros - start).isLessThan(TimeUnit.MILLISECONDS.toMicros(150));
 	}
 
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 4, 20, 40 })
+	void waiterBehindCrashedProcessesHasItsWholeTimeToAnswer(int crashed) {
+		LockRequest holder = ask("holder", 1);
+		IntStream.range(0, crashed).forEach((i) -> ask("dead--%02d".formatted(i), 10 + i));
+		LockRequest distant = ask("distant-", 100);
+		LockRequest near = ask("near----", 200);
+		this.table.release(holder, 0, false);
+		while (!this.notified.contains("distant- 0")) {
+			this.micros += 1000;
+			assertThat(acquire(near)).isInstanceOf(Reserved.class);
+		}
+		for (int millis = 1; millis < 50; millis++) {
+			this.micros += 1000;
+			assertThat(acquire(near)).isInstanceOf(Reserved.class);
+		}
+		this.micros += 999;
+		acquire(distant);
+		this.micros += 1;
+		assertThat(acquire(distant)).isInstanceOf(Granted.class);
+	}
+
 	@Test
 	void doesNotReserveTheKeyForAWaiterThatHasLeft() {
 		LockRequest holder = ask("holder", 1);
@@ -252,6 +274,9 @@ class LockTableTests {
 		acquire(BOTH);
 		assertThat(acquire(OTHER)).isInstanceOf(Reserved.class);
 		this.micros += TimeUnit.MILLISECONDS.toMicros(1050);
+		assertThat(acquire(OTHER)).isInstanceOf(Reserved.class);
+		assertThat(this.notified).containsExactly("both---- 0");
+		this.micros += TimeUnit.MILLISECONDS.toMicros(50);
 		assertThat(acquire(OTHER)).isInstanceOf(Granted.class);
 		assertThat(this.table.waiting("key")).containsExactly(BOTH.process());
 	}
@@ -359,11 +384,11 @@ class LockTableTests {
 			await(master.acquire(holder, 1));
 			await(master.acquire(request("crashed-", 10), 1));
 			assertThat(await(master.acquire(alive, 1)).reply().queue().others()).isOne();
-			probe.command("ZINCRBY", "redlock:asked:lock:key", "-11", "crashed-" + NEAR);
+			probe.command("ZINCRBY", "redlock:deadline:lock:key", "-11000000", "crashed-" + NEAR);
 			assertThat(await(master.acquire(alive, 1)).reply().queue().others()).isZero();
 			await(master.release(holder, 0, false));
 			assertThat(await(master.acquire(alive, 1)).reply()).isInstanceOf(Granted.class);
-			assertThat(probe.command("EXISTS", "redlock:queue:lock:key", "redlock:asked:lock:key")).isEqualTo(":0");
+			assertThat(probe.command("EXISTS", "redlock:queue:lock:key", "redlock:deadline:lock:key")).isEqualTo(":0");
 		}
 	}
 
@@ -377,29 +402,26 @@ class LockTableTests {
 			await(master.acquire(holder, 1));
 			await(master.acquire(first, 1));
 			await(master.acquire(request("crashed-", 20), 1));
-			probe.command("ZINCRBY", "redlock:asked:lock:key", "-11", "crashed-" + NEAR);
+			probe.command("ZINCRBY", "redlock:deadline:lock:key", "-11000000", "crashed-" + NEAR);
 			await(master.release(holder, 0, false));
 			assertThat(await(master.acquire(first, 1)).reply()).isInstanceOf(Granted.class);
 			await(master.release(first, 0, false));
 			assertThat(await(master.acquire(request("next----", 30), 1)).reply()).isInstanceOf(Granted.class);
-			assertThat(probe.command("EXISTS", "redlock:queue:lock:key", "redlock:asked:lock:key")).isEqualTo(":0");
+			assertThat(probe.command("EXISTS", "redlock:queue:lock:key", "redlock:deadline:lock:key")).isEqualTo(":0");
 		}
 	}
 
 	@Test
-	void scriptEndsAReservationWhenItGrantsTheLock() {
+	void scriptEvictsABlockedProcessThatHasCrashedAlthoughTheClockWasSetBack() {
 		try (RedisMasters redis = RedisMasters.start(1); RedissonMasters scripts = scripts(redis.get(0))) {
 			LockNode master = scripts.nodes().get(0);
 			MasterProbe probe = MasterProbe.of(redis.get(0));
-			LockRequest holder = request("holder", 1);
-			LockRequest first = request("first---", 10);
-			await(master.acquire(holder, 1));
-			await(master.acquire(first, 1));
-			await(master.release(holder, 0, false));
-			await(master.acquire(request("second--", 20), 1));
-			assertThat(probe.command("EXISTS", "redlock:turn:lock:key")).isEqualTo(":1");
-			assertThat(await(master.acquire(first, 1)).reply()).isInstanceOf(Granted.class);
-			assertThat(probe.command("EXISTS", "redlock:turn:lock:key")).isEqualTo(":0");
+			await(master.acquire(request("holder", 1), 1));
+			await(master.acquire(BOTH, 1));
+			String hour = Long.toString(TimeUnit.HOURS.toMillis(1));
+			assertThat(probe.command("PEXPIRE", "redlock:blocked:lock:other:" + BOTH.process(), hour)).isEqualTo(":1");
+			probe.command("ZINCRBY", "redlock:deadline:lock:other", hour + "000", BOTH.process());
+			Awaitility.await().until(() -> await(master.acquire(OTHER, 1)).reply() instanceof Granted);
 		}
 	}
 
@@ -442,19 +464,21 @@ class LockTableTests {
 			.mapToObj((i) -> LockRequest.processName(i, Duration.ofMillis((i == 0) ? 30 : 50)))
 			.toList();
 
-		/**
-		 * A reservation of 50 ms expires after three ticks, and a halved one after two.
-		 */
+		/** A reservation of 50 ms expires after three ticks, one of 30 ms after two. */
 		private static final long TICK_MICROS = 20_000;
 
 		/** Ends the reservation of a blocked process, which outlasts all short ticks. */
 		private static final long LONG_TICK_MICROS = 1_100_000;
 
+		/** Ages the deadlines of summoned processes. Others outlast any sequence. */
 		private static final String AGE_RESERVATIONS = """
+				local time = redis.call('time')
 				for _, key in ipairs(KEYS) do
-				  local process, expiry, rest = string.match(redis.call('get', key) or '', '(%S+) (%d+) (%d+ ' .. ARGV[2] .. ')')
-				  if process then
-				    redis.call('set', key, string.format('%s %.0f %s', process, expiry - ARGV[1], rest))
+				  for _, process in ipairs(redis.call('zrange', key, 0, -1)) do
+				    local left = redis.call('zscore', key, process) - time[1] * 1000000 - time[2]
+				    if left <= tonumber(string.sub(process, 9), 16) * 1000 then
+				      redis.call('zincrby', key, -ARGV[1], process)
+				    end
 				  end
 				end
 				return 1""";
@@ -506,11 +530,15 @@ class LockTableTests {
 
 		private void advance(long tick) {
 			this.micros += tick;
-			String kinds = (tick == LONG_TICK_MICROS) ? "%a+" : "next";
-			String prefix = "redlock:turn:lock:" + this.name;
-			assertThat(this.probe.command("EVAL", AGE_RESERVATIONS, "2", prefix + "a", prefix + "b",
-					Long.toString(tick * SLOW_MOTION), kinds))
-				.isEqualTo(":1");
+			for (String lock : List.of("lock:" + this.name + "a", "lock:" + this.name + "b")) {
+				String micros = Long.toString(tick * SLOW_MOTION);
+				assertThat(this.probe.command("EVAL", AGE_RESERVATIONS, "1", "redlock:deadline:" + lock, micros))
+					.isEqualTo(":1");
+				if (tick == LONG_TICK_MICROS) {
+					PROCESSES
+						.forEach((each) -> this.probe.command("DEL", "redlock:blocked:" + lock + ":" + slowed(each)));
+				}
+			}
 		}
 
 		private LockRequest request() {

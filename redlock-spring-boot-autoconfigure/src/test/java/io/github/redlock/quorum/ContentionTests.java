@@ -118,7 +118,8 @@ class ContentionTests {
 		CompletableFuture<Lease> alive = laterProcess().acquireAsync(List.of("a"), PATIENT);
 		this.world.run(Duration.ofMillis(10));
 		holder.close();
-		this.world.run(Duration.ofMillis(300));
+		// a node timeout for each position, then two reservations
+		this.world.run(Duration.ofMillis(4 * 50 + 2 * 50 + 1));
 		assertThat(alive).isCompleted();
 	}
 
@@ -148,6 +149,26 @@ class ContentionTests {
 		CompletableFuture<Lease> alive = laterProcess().acquireAsync(List.of("a"), PATIENT.withWaitFor(wait));
 		this.world.run(wait.plusMillis(300));
 		assertThat(alive).succeedsWithin(Duration.ZERO);
+	}
+
+	// only one master announces the release to it, so it waits for a node timeout
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 2, 3, 5, 10 })
+	void processThatCannotWinYetKeepsItsPlaceBehindCrashedProcesses(int crashed) {
+		this.world.addFastMasters();
+		this.world.orphanLock("a");
+		Lease holder = holdA();
+		IntStream.range(0, crashed).forEach((i) -> this.world.queueCrashedProcess("a"));
+		this.world.run(Duration.ofMillis(1));
+		QuorumLocks cutOff = this.world.cutOffProcess();
+		CompletableFuture<Lease> first = cutOff.acquireAsync(List.of("a"), PATIENT.withWaitFor(Duration.ofMinutes(2)));
+		CompletableFuture<Lease> later = laterProcess().acquireAsync(List.of("a"), PATIENT);
+		this.world.run(Duration.ofMillis(10));
+		holder.close();
+		this.world.run(Duration.ofSeconds(59));
+		assertThat(later).isNotDone();
+		this.world.run(Duration.ofSeconds(1));
+		assertThat(first).isCompleted();
 	}
 
 	@Test

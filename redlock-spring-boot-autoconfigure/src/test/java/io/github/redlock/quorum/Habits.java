@@ -93,7 +93,8 @@ final class Habits {
 		return switch (this.setting) {
 			case CALM -> (this.calmHold == CALM_HOLDS[0] && !this.calmWithAtLeast) ? MANY_PROCESSES : FEW_PROCESSES;
 			case DISTANT -> MANY_PROCESSES;
-			case FAST_MASTERS, MIXED -> FEW_PROCESSES + 2;
+			case FAST_MASTERS -> FEW_PROCESSES + 2;
+			case MIXED -> this.world.chance(0.25) ? MANY_PROCESSES : FEW_PROCESSES + 2;
 			case LOADED -> 2;
 			default -> FEW_PROCESSES;
 		};

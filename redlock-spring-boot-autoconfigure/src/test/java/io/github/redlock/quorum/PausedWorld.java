@@ -132,7 +132,23 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	 * @return its locks
 	 */
 	QuorumLocks process(long seed) {
-		List<LockNode> masters = new ArrayList<>(this.fastMasters);
+		return process(seed, this.fastMasters);
+	}
+
+	/**
+	 * Start another process that cannot reach the second {@link #addFastMasters fast}
+	 * master.
+	 * @return its locks
+	 */
+	QuorumLocks cutOffProcess() {
+		LockNode unreachable = node((proxy, method, arguments) -> (method.getReturnType() == CompletionStage.class)
+				? CompletableFuture.failedStage(new IllegalStateException("unreachable"))
+				: execute(table(), proxy, method, arguments));
+		return process(this.processes.size(), List.of(this.fastMasters.get(0), unreachable));
+	}
+
+	private QuorumLocks process(long seed, List<LockNode> fastMasters) {
+		List<LockNode> masters = new ArrayList<>(fastMasters);
 		masters.add(node(this));
 		Quorum quorum = Quorum.of(masters, SETTINGS, this, new EventLoop(Runnable::run, this::schedule),
 				QuorumObserver.NONE);

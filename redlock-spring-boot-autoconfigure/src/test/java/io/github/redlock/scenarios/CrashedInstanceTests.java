@@ -99,10 +99,10 @@ class CrashedInstanceTests {
 
 	private void queueCrashedProcess(int ticket) {
 		String process = LockRequest.processName(ticket, Duration.ofMillis(100));
-		String second = Long.toString(System.currentTimeMillis() / 1000);
+		String deadline = Long.toString((System.currentTimeMillis() + 10_000) * 1000);
 		this.masters.forEach((master) -> {
 			MasterProbe.of(master).command("ZADD", "redlock:queue:" + stored(), Integer.toString(ticket), process);
-			MasterProbe.of(master).command("ZADD", "redlock:asked:" + stored(), second, process);
+			MasterProbe.of(master).command("ZADD", "redlock:deadline:" + stored(), deadline, process);
 		});
 	}
 

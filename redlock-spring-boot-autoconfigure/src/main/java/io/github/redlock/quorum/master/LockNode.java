@@ -180,7 +180,8 @@ public interface LockNode {
 	 * first processes in their queues. If it cannot be reached, the subscription begins
 	 * later. It lasts as long as this node. The callbacks run on any thread.
 	 * @param subscribed runs each time that the subscription has become active
-	 * @param announced receives the key, and how many processes are ahead
+	 * @param announced receives the key, and how many processes are ahead; zero also if
+	 * the process must ask now to keep its place
 	 */
 	void subscribe(String process, Runnable subscribed, ObjIntConsumer<String> announced);
 

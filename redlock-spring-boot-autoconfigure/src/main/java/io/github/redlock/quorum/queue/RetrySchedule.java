@@ -59,8 +59,8 @@ public final class RetrySchedule {
 	private static final int RETRIES_FOR_SPLIT_VOTE = 4;
 
 	/**
-	 * How many whole reservations it may take to evict crashed processes. Each eviction
-	 * halves the next one, so they add up to two. The rest is for the rounds.
+	 * How many whole reservations it may take to evict crashed processes. One evicts the
+	 * first process, and another the next 32 together. The rest is for the rounds.
 	 */
 	private static final int RESERVATIONS_FOR_EVICTIONS = 4;
 
