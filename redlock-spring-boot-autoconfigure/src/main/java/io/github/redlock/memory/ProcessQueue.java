@@ -42,7 +42,7 @@ final class ProcessQueue {
 	/** A process that has not asked for this long has crashed. */
 	private static final long RETENTION_MICROS = TimeUnit.SECONDS.toMicros(10);
 
-	/** How many processes are summoned after an eviction. */
+	/** How many processes are summoned after an eviction, at most. */
 	private static final int MAX_SUMMONED = 32;
 
 	private static final Comparator<Place> BY_TICKET = Comparator.<Place>comparingLong((place) -> place.ticket)
@@ -85,27 +85,27 @@ final class ProcessQueue {
 	/**
 	 * Reserve the free key for the first process.
 	 * @param process the process that asks for the key
-	 * @param evicted whether its request has evicted others; then further ones are
+	 * @param evicted whether its request has evicted others; then those ahead of it are
 	 * summoned at the same time, since they may have crashed together
 	 * @param announce receives the processes that are summoned
 	 * @return for how long the key is reserved for another process, or zero if the
 	 * process may acquire it
 	 */
 	long reserve(String process, boolean evicted, long now, Consumer<String> announce) {
-		Place first = this.places.get(0);
-		if (first.process.equals(process)) {
+		int ahead = processes().indexOf(process);
+		if (ahead == 0) {
 			return 0;
 		}
 		if (isFirstBlocked(now)) {
 			return INDEFINITELY;
 		}
-		for (Place place : this.places.subList(0, evicted ? Math.min(this.places.size(), MAX_SUMMONED) : 1)) {
-			if (!place.process.equals(process) && place.deadline > now + place.reservation) {
+		for (Place place : this.places.subList(0, evicted ? Math.min(ahead, MAX_SUMMONED) : 1)) {
+			if (place.deadline > now + place.reservation) {
 				place.deadline = now + place.reservation;
 				announce.accept(place.process);
 			}
 		}
-		return first.deadline - now;
+		return this.places.get(0).deadline - now;
 	}
 
 	/**

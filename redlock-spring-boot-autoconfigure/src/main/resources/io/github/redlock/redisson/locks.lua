@@ -323,24 +323,23 @@ local function occupancy(time)
     return math.min(left, reservation)
   end
 
-  -- Reserves a free lock for the first process in its queue. That process is summoned, and so are the next 31 if this request has evicted
-  -- any: they may have crashed together. Returns for how many us the lock is reserved: 0 if the calling process is the first, infinity if
-  -- the first one is blocked.
+  -- Reserves a free lock for the first process in its queue, and summons it. If this request has evicted any, it summons up to 32 that
+  -- are ahead of the calling process: they may have crashed together. Returns for how many us the lock is reserved: 0 if the calling
+  -- process is the first, infinity if the first one is blocked.
   local function reserve(lock, process, evicted)
-    local waiting = call('zrange', 'redlock:queue:' .. lock, '0', evicted and '31' or '0')
-    if waiting[1] == process then
+    local queue = 'redlock:queue:' .. lock
+    local position = call('zrank', queue, process)
+    if position == 0 then
       return 0
     end
-    if queues().is_blocked(lock, waiting[1]) then
+    local ahead = call('zrange', queue, '0', evicted and math.min(position, 32) - 1 or '0')
+    if queues().is_blocked(lock, ahead[1]) then
       return math.huge
     end
-    local left = summon(lock, waiting[1])
-    for position = 2, #waiting do
-      if waiting[position] ~= process then
-        summon(lock, waiting[position])
-      end
+    for i = 2, #ahead do
+      summon(lock, ahead[i])
     end
-    return left
+    return summon(lock, ahead[1])
   end
 
   -- Enters a process into the queues of all its locks. 'held' is whether others hold any of them.

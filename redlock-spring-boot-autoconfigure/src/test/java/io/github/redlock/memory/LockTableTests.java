@@ -149,6 +149,19 @@ class LockTableTests {
 	}
 
 	@Test
+	void evictionSummonsOnlyThoseAheadOfTheRequestAndEachOfThemOnce() {
+		LockRequest holder = ask("holder", 1);
+		IntStream.range(0, 6).forEach((position) -> ask("waiter-" + position, 10 + position));
+		this.table.release(holder, 0, false);
+		ask("waiter-3", 13);
+		this.notified.clear();
+		this.micros += TimeUnit.MILLISECONDS.toMicros(50);
+		ask("waiter-3", 13);
+		ask("waiter-5", 15);
+		assertThat(this.notified).containsExactly("waiter-1 0", "waiter-2 0");
+	}
+
+	@Test
 	void doesNotWaitLongForManyCrashedProcesses() {
 		LockRequest holder = ask("holder", 1);
 		for (int i = 0; i < 20; i++) {

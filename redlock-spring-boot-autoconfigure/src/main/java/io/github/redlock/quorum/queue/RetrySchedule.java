@@ -60,7 +60,7 @@ public final class RetrySchedule {
 
 	/**
 	 * How many whole reservations it may take to evict crashed processes. One evicts the
-	 * first process, and another the next 32 together. The rest is for the rounds.
+	 * first process, and another up to 32 together. The rest is for the rounds.
 	 */
 	private static final int RESERVATIONS_FOR_EVICTIONS = 4;
 
