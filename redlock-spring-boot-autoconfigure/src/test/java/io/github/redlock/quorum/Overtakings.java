@@ -157,12 +157,14 @@ final class Overtakings {
 			this.leavesAt = time;
 		}
 
-		// no master knows of it before a message can arrive
+		// no master knows of it before a message can arrive, which may first have to wait
+		// for the answer to an earlier one
 		private boolean waits(long now) {
 			long firstSince = this.ahead.stream()
 				.mapToLong((other) -> other.leavesAt)
 				.reduce(this.arrivedAt, Math::max);
-			return !this.doneWaiting && firstSince < now - this.client.distance() - SimulatedNode.MAX_JITTER
+			long oneWay = this.client.distance() + SimulatedNode.MAX_JITTER;
+			return !this.doneWaiting && firstSince < now - 3 * oneWay
 					&& !this.client.hasPausedSince(firstSince - RECOVERY_TIME);
 		}
 
