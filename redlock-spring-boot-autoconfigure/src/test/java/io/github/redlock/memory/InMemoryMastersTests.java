@@ -113,7 +113,8 @@ class InMemoryMastersTests {
 	@Test
 	void announceAReleaseToTheWaitingInstanceUntilItIsClosed() {
 		List<String> announced = new ArrayList<>();
-		LockRequest waiting = this.second.withTicket(1);
+		String process = LockRequest.processName(this.key.hashCode(), Duration.ofMillis(100));
+		LockRequest waiting = new LockRequest(List.of(this.key), process, LEASE).withTicket(1);
 		try (InMemoryMasters masters = new InMemoryMasters("lock:", "test")) {
 			try (InMemoryMasters other = new InMemoryMasters("lock:", "test")) {
 				node(other).subscribe(waiting.process(), () -> announced.add("subscribed"),
