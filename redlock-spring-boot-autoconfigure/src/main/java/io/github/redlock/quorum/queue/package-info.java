@@ -38,7 +38,7 @@
  * with no announcement since, is a <b>poll</b>: under load, it waits behind other rounds.
  * <li>If another process asks for the free lock, it is <b>reserved</b> for the first one,
  * which may have crashed. If the reservation expires, that one is evicted from the queue
- * until it asks again. More may have crashed, so all ahead of the asker must answer, too.
+ * until it asks again. Any others that are ahead must then answer at the same time.
  * <li>If the winner has waited behind a caller of its process, or one waits behind it,
  * the round allocates a <b>token range</b>. The lock then passes on to the successor, the
  * next caller for the same keys, with the next token. At the end of this <b>batch</b>
