@@ -474,15 +474,15 @@ public class RedLockProperties {
 	public static class Retry {
 
 		/**
-		 * Upper bound of the first random pause between two rounds of an acquisition. It
-		 * doubles with each round. Raise it if many processes compete for the same lock
-		 * and split the vote.
+		 * Upper bound of the first pause after a round without a quorum, or after a split
+		 * vote. While there is no quorum, the pauses are random, and their bound doubles
+		 * with each round.
 		 */
 		private Duration minDelay = Duration.ofMillis(20);
 
 		/**
-		 * Upper bound of all random pauses between two rounds. The release of the lock
-		 * ends a pause early.
+		 * Upper bound of all pauses while there is no quorum. It does not apply to a
+		 * contended lock, whose release the masters announce.
 		 */
 		private Duration maxDelay = Duration.ofMillis(500);
 

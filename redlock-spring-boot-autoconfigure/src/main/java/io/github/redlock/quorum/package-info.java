@@ -97,10 +97,11 @@
  * </dl>
  * <h2>Where to change what</h2>
  * <ul>
- * <li>The back-off between rounds: {@code RetrySchedule.randomBackOff}. Its upper bound,
- * {@code QuorumSettings.maxBackOff}, also applies to failed renewals and to slow masters
- * that could decide a split vote. While the lock is held, the next round depends on the
- * replies and announcements of the masters (each pause is limited to a second).
+ * <li>The back-off while masters fail: {@code RetrySchedule.randomBackOff}. Its upper
+ * bound, {@code QuorumSettings.maxBackOff}, also applies to failed renewals. Under
+ * contention, there is no back-off: the next round depends on the replies and
+ * announcements of the masters (each pause is limited to a second).
+ * <li>How long a split vote waits for slow masters: {@code RetrySchedule.splitTimeout}.
  * <li>How often a suspended master is pinged, and a release retried:
  * {@code MasterWatch.MAINTENANCE_INTERVAL}.
  * <li>How a lock is restored on a master that lacks it: {@code LeaseKeeper.repair}.

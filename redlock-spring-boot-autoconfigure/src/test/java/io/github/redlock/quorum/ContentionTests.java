@@ -129,8 +129,7 @@ class ContentionTests {
 		this.world.addFastMasters();
 		this.world.orphanLock("a");
 		Lease holder = holdA();
-		this.world.slowDownMaster(Duration.ofNanos(1));
-		this.world.delayMessages(Duration.ofMillis(22), Duration.ofMillis(22));
+		delayMaster(Duration.ofMillis(22));
 		Duration wait = Duration.ofMillis(6500);
 		CompletableFuture<Lease> waiter = laterProcess().acquireAsync(List.of("a"), PATIENT.withWaitFor(wait));
 		this.world.run(wait.minusMillis(millisLeft));
@@ -149,6 +148,47 @@ class ContentionTests {
 		CompletableFuture<Lease> alive = laterProcess().acquireAsync(List.of("a"), PATIENT.withWaitFor(wait));
 		this.world.run(wait.plusMillis(300));
 		assertThat(alive).succeedsWithin(Duration.ZERO);
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 0, 5000 })
+	void secondRoundWaitsForASlowMasterIfAnOrphanedLockSplitsTheVote(int waitMillis) {
+		this.world.addFastMasters();
+		this.world.orphanLock("a");
+		delayMaster(Duration.ofMillis(30));
+		CompletableFuture<Lease> lease = laterProcess().acquireAsync(List.of("a"),
+				PATIENT.withWaitFor(Duration.ofMillis(waitMillis)));
+		this.world.run(Duration.ofMillis(2 * 30 + 1));
+		assertThat(lease).succeedsWithin(Duration.ZERO);
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 2, 5 })
+	void singleAttemptOutlastsAnOrphanedLockAndCrashedProcessesOnASlowMaster(int crashed) {
+		this.world.addFastMasters();
+		this.world.orphanLock("a");
+		Lease holder = holdA();
+		IntStream.range(0, crashed).forEach((i) -> this.world.queueCrashedProcess("a", Duration.ofMillis(100)));
+		holder.close();
+		delayMaster(Duration.ofMillis(25));
+		CompletableFuture<Lease> attempt = laterProcess().acquireAsync(List.of("a"),
+				PATIENT.withWaitFor(Duration.ZERO));
+		this.world.run(Duration.ofMillis(500));
+		assertThat(attempt).succeedsWithin(Duration.ZERO);
+	}
+
+	@Test
+	void waiterAsksOnceASecondUntilOneOfTwoOrphanedLocksExpires() {
+		this.world.addFastMasters();
+		this.world.orphanLock("a");
+		this.world.lockAsForeignClient("a", Duration.ofMillis(10_700));
+		CompletableFuture<Lease> waiter = laterProcess().acquireAsync(List.of("a"), PATIENT);
+		this.world.run(Duration.ofMillis(500));
+		int before = this.world.requests();
+		this.world.run(Duration.ofSeconds(10));
+		assertThat(this.world.requests() - before).isEqualTo(3 * 10);
+		this.world.run(Duration.ofMillis(200));
+		assertThat(waiter).succeedsWithin(Duration.ZERO);
 	}
 
 	// only one master announces the release to it, so it waits for a node timeout
@@ -238,6 +278,11 @@ class ContentionTests {
 		// a master keeps each lock for 50 ms longer than its lease
 		this.world.run(Duration.ofMillis(3 * 150 + 10));
 		assertThat(waiters).allSatisfy((waiter) -> assertThat(waiter).isCompleted());
+	}
+
+	private void delayMaster(Duration latency) {
+		this.world.slowDownMaster(Duration.ofNanos(1));
+		this.world.delayMessages(latency, latency);
 	}
 
 	// so that its ticket is larger

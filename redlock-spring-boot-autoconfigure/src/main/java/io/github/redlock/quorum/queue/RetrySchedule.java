@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * advance it. The wait ends at once if a majority of the masters is ready: each has
  * announced that this process is next, or has granted the last round.
  * <li>Otherwise, it <i>pauses</i> for a time that no announcement shortens: a random
- * back-off, or a gap for a foreign holder.
+ * back-off if masters have failed, or a gap for a foreign holder.
  * </ul>
  */
 public final class RetrySchedule {
@@ -54,6 +54,9 @@ public final class RetrySchedule {
 	 * reserve keys for a blocked process only a little longer.
 	 */
 	private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+	/** A first split vote waits a tenth of the node timeout for slow masters. */
+	private static final int SPLIT_TIMEOUT_DIVISOR = 10;
 
 	/** How many further rounds suffice to resolve a split vote. */
 	private static final int RETRIES_FOR_SPLIT_VOTE = 4;
@@ -95,8 +98,11 @@ public final class RetrySchedule {
 
 	private int rounds;
 
-	/** How many rounds in a row were lost without a holder or a reservation. */
-	private int backOffAttempts;
+	/** How many rounds in a row were lost for other reasons than contention. */
+	private int failures;
+
+	/** How many rounds in a row have ended in a split vote. */
+	private int splits;
 
 	/** How many rounds were scheduled after the wait time had elapsed. */
 	private int extraRounds;
@@ -200,14 +206,16 @@ public final class RetrySchedule {
 	public void retry(Round lost, Duration longest) {
 		Verdict verdict = lost.verdict().join();
 		Replies replies = lost.replies();
-		Duration expected = verdict.isHeldOrReserved() ? replies.majorityFreeAfter() : randomBackOff();
-		this.backOffAttempts = verdict.isHeldOrReserved() ? 0 : this.backOffAttempts + 1;
-		Duration pause = Durations.min(expected, longest);
+		this.splits = (verdict == Verdict.SPLIT) ? this.splits + 1 : 0;
+		this.failures = verdict.isContended() ? 0 : this.failures + 1;
 		if (verdict.isContended()) {
-			awaitTurn(pause, replies.masters(Granted.class::isInstance), replies.hasForeignHolder());
+			// contenders release their grants soon, but an orphaned lock must expire
+			Duration pause = (this.splits == 1) ? this.quorum.settings().retryMinDelay() : replies.majorityFreeAfter();
+			awaitTurn(Durations.min(pause, longest), replies.masters(Granted.class::isInstance),
+					replies.hasForeignHolder());
 		}
 		else {
-			pauseFor(pause);
+			pauseFor(Durations.min(randomBackOff(), longest));
 		}
 	}
 
@@ -247,15 +255,15 @@ public final class RetrySchedule {
 	}
 
 	/**
-	 * Return how long a round waits for slow masters that could decide a split vote. A
-	 * new round is usually faster. But a minority may keep an orphaned lock, so the last
-	 * retry awaits all masters.
+	 * Return how long a round waits for slow masters that could decide a split vote. At
+	 * first, it is faster to let the queues decide. If they have not, a minority may keep
+	 * an orphaned lock, so the next round waits for all masters. So does each extra
+	 * round, since it may be the last one.
 	 * @param longest the maximum
 	 */
 	public Duration splitTimeout(Duration longest) {
-		boolean lastRetry = Math.max(this.backOffAttempts, this.extraRounds) >= RETRIES_FOR_SPLIT_VOTE;
-		Duration timeout = lastRetry ? Durations.max(maxBackOff(), this.quorum.callTimeout()) : maxBackOff();
-		return Durations.min(timeout, longest);
+		return (this.splits > 0 || this.extraRounds > 0) ? longest
+				: Durations.min(Durations.divide(this.quorum.nodeTimeout(), SPLIT_TIMEOUT_DIVISOR), longest);
 	}
 
 	/**
@@ -265,12 +273,9 @@ public final class RetrySchedule {
 		return this.rounds;
 	}
 
-	private Duration maxBackOff() {
-		return this.quorum.settings().maxBackOff(this.backOffAttempts + 1);
-	}
-
 	private Duration randomBackOff() {
-		return Duration.ofNanos(this.random.nextLong(maxBackOff().toNanos()) + 1);
+		Duration bound = this.quorum.settings().maxBackOff(this.failures);
+		return Duration.ofNanos(this.random.nextLong(bound.toNanos()) + 1);
 	}
 
 	// ignores announcements, which the release of the lost round itself can cause

@@ -37,8 +37,8 @@
  * wait to one node timeout for each position. A round that follows a refusal by a holder,
  * with no announcement since, is a <b>poll</b>: under load, it waits behind other rounds.
  * <li>If another process asks for the free lock, it is <b>reserved</b> for the first one,
- * which may have crashed. If the reservation expires, that one is evicted from the queue
- * until it asks again. Any others that are ahead must then answer at the same time.
+ * which may have crashed. If the reservation expires, that one is <b>evicted</b> from the
+ * queue until it asks again. Any others that are ahead must then answer at the same time.
  * <li>If the winner has waited behind a caller of its process, or one waits behind it,
  * the round allocates a <b>token range</b>. The lock then passes on to the successor, the
  * next caller for the same keys, with the next token. At the end of this <b>batch</b>
@@ -46,8 +46,8 @@
  * release, the process takes a new ticket for its next caller, and rejoins the queue. The
  * replies count as announcements, so that caller usually needs a single round.
  * <li>In a <b>split vote</b>, each contender wins only a minority. They release it, stay
- * in the queues, and the smallest ticket wins the next round. A random <b>back-off</b>
- * limits the wait for slow masters in such a round, and the pause after it.
+ * in the queues, and the smallest ticket wins the next round. Only that round waits for
+ * slow masters, in case an orphaned lock has caused the split.
  * </ol>
  * Four further concepts apply to other kinds of callers:
  * <ul>

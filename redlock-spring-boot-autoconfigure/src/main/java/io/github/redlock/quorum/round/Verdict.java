@@ -67,13 +67,6 @@ public enum Verdict {
 	}
 
 	/**
-	 * Return whether the round was lost to a holder or a reservation.
-	 */
-	public boolean isHeldOrReserved() {
-		return this == BUSY || this == RESERVED;
-	}
-
-	/**
 	 * Return whether masters have refused the lock because of other callers.
 	 */
 	public boolean isContended() {
