@@ -18,6 +18,7 @@ package io.github.redlock.interceptor;
 
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.stream.Stream;
@@ -56,15 +57,31 @@ final class ContainerCallbacks {
 	}
 
 	/**
-	 * Return whether the container calls a method only to inject what the bean needs.
+	 * Return whether the container may call a method to inject what the bean needs.
 	 * @param method the method
 	 * @param type the class of the bean
 	 * @param definition the definition of the bean
 	 * @return whether it is an injection point or one of an {@link Aware} interface
 	 */
-	static boolean isInjection(Method method, Class<?> type, RootBeanDefinition definition) {
+	static boolean mayBeInjection(Method method, Class<?> type, RootBeanDefinition definition) {
 		Class<?> declaring = ClassUtils.getInterfaceMethodIfPossible(method, type).getDeclaringClass();
 		return (declaring.isInterface() && Aware.class.isAssignableFrom(declaring))
+				|| definition.isExternallyManagedConfigMember(method);
+	}
+
+	/**
+	 * Return whether a method exists only to inject what the bean needs. A business
+	 * interface may extend an {@link Aware} interface, so its methods do not count.
+	 * @param method the method
+	 * @param type the class of the bean
+	 * @param definition the definition of the bean
+	 * @return whether it is an injection point, or a setter of an interface that directly
+	 * extends {@link Aware}
+	 */
+	static boolean isInjection(Method method, Class<?> type, RootBeanDefinition definition) {
+		Class<?> declaring = ClassUtils.getInterfaceMethodIfPossible(method, type).getDeclaringClass();
+		boolean setter = method.getName().matches("set\\p{Lu}.*") && method.getParameterCount() == 1;
+		return (setter && declaring.isInterface() && List.of(declaring.getInterfaces()).contains(Aware.class))
 				|| definition.isExternallyManagedConfigMember(method);
 	}
 

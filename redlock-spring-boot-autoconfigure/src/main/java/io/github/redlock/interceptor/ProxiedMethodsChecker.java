@@ -88,7 +88,7 @@ public class ProxiedMethodsChecker extends LockedMethodsChecker implements Smart
 		Class<?> userClass = ClassUtils.getUserClass(type);
 		for (Method method : lockedMethods(userClass)) {
 			boolean injection = LockedMethods.isAnnotated(method, userClass)
-					&& ContainerCallbacks.isInjection(method, userClass, definition);
+					&& ContainerCallbacks.mayBeInjection(method, userClass, definition);
 			if (injection || ContainerCallbacks.isCallback(method, userClass, definition)) {
 				throw calledByContainer(method, userClass, CALLBACK);
 			}

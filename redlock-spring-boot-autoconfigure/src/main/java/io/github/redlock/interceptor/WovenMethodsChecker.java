@@ -29,12 +29,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import io.github.redlock.RedLocked;
 
 import org.springframework.aop.scope.ScopedObject;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -66,9 +68,15 @@ public class WovenMethodsChecker extends LockedMethodsChecker {
 			// otherwise, a busy lock would fail or skip the injection
 			if (!LockedMethods.isAnnotated(method, userClass)
 					&& ContainerCallbacks.isInjection(method, userClass, definition)) {
-				methods().exempt(method, userClass);
+				exemptWithOverridden(method, userClass);
 			}
 		}
+	}
+
+	// the method may call them with super
+	private void exemptWithOverridden(Method method, Class<?> userClass) {
+		ReflectionUtils.doWithMethods(userClass, (each) -> methods().exempt(each, userClass),
+				(each) -> AopUtils.getMostSpecificMethod(each, userClass).equals(method));
 	}
 
 	// in a circular reference, only this method sees the proxy
@@ -107,6 +115,10 @@ public class WovenMethodsChecker extends LockedMethodsChecker {
 		super.check(method, type);
 		if (KotlinDetector.isSuspendingFunction(method)) {
 			throw unguarded(method, type, "AspectJ cannot lock suspending functions. Return a Mono or a Flow instead.");
+		}
+		if (Modifier.isAbstract(method.getModifiers())) {
+			throw unguarded(method, type,
+					"AspectJ cannot lock abstract methods. Remove the annotation from the interface, and put it on the implementation or on a caller.");
 		}
 		if (!this.woven.computeIfAbsent(method, WovenMethodsChecker::isWoven)) {
 			throw unguarded(method, type,

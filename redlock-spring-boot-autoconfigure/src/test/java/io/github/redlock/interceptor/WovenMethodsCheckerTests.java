@@ -55,17 +55,17 @@ class WovenMethodsCheckerTests {
 
 	@Test
 	void refusesTheProductOfAFactoryBean() {
-		assertRefusesProduct(new WovenByAnother());
+		assertRefusesProduct(new WovenByAnother(), "Weave the class");
 	}
 
 	@Test
 	void refusesARepositoryWhoseTargetDoesNotImplementIt() {
 		ProxyFactory repository = new ProxyFactory(new Object());
 		repository.addInterface(Orders.class);
-		assertRefusesProduct(repository.getProxy());
+		assertRefusesProduct(repository.getProxy(), "Remove the annotation from the interface");
 	}
 
-	private void assertRefusesProduct(Object product) {
+	private void assertRefusesProduct(Object product, String advice) {
 		FactoryBean<Object> factory = new AbstractFactoryBean<>() {
 
 			@Override
@@ -82,7 +82,9 @@ class WovenMethodsCheckerTests {
 		this.contexts.withBean("product", FactoryBean.class, () -> factory)
 			.run((context) -> assertThatException().isThrownBy(() -> context.getBean("product"))
 				.havingRootCause()
-				.withMessageContaining("impossible to intercept"));
+				.withMessageContaining("impossible to intercept")
+				.isInstanceOfSatisfying(InvalidRedLockedException.class,
+						(ex) -> assertThat(ex.getAction()).contains(advice)));
 	}
 
 	@Test

@@ -242,9 +242,21 @@ class WeavingTests {
 		withTill((till) -> {
 			try (Lease held = current.getBean(RedLockClient.class).lock("report").acquire()) {
 				assertThat(current.getAutowireCapableBeanFactory().createBean(Report.class).till).isSameAs(till);
+				SalesReport subclass = current.getAutowireCapableBeanFactory().createBean(SalesReport.class);
+				assertThat(subclass.till).isSameAs(till);
+				assertThat(subclass.name).isNotNull();
 				assertThat(held.isValid()).isTrue();
 			}
 			return till.pay("a", WeavingTests::keys);
+		});
+	}
+
+	@Test
+	void guardsABusinessMethodWhoseInterfaceExtendsAnAwareInterface() {
+		Applications.of(masters, "aspectj", Till.class).withBean(SalesReport.class).run((application) -> {
+			SalesReport report = application.getBean(SalesReport.class);
+			report.setTitle(WeavingTests::keys);
+			assertThat(report.title).isEqualTo("report");
 		});
 	}
 
