@@ -58,6 +58,9 @@ public final class RetrySchedule {
 	/** A first split vote waits a tenth of the node timeout for slow masters. */
 	private static final int SPLIT_TIMEOUT_DIVISOR = 10;
 
+	/** Healthy masters may answer this far apart, however short the node timeout is. */
+	private static final Duration MIN_SPLIT_TIMEOUT = Duration.ofMillis(5);
+
 	/** How many further rounds suffice to resolve a split vote. */
 	private static final int RETRIES_FOR_SPLIT_VOTE = 4;
 
@@ -262,8 +265,11 @@ public final class RetrySchedule {
 	 * @param longest the maximum
 	 */
 	public Duration splitTimeout(Duration longest) {
-		return (this.splits > 0 || this.extraRounds > 0) ? longest
-				: Durations.min(Durations.divide(this.quorum.nodeTimeout(), SPLIT_TIMEOUT_DIVISOR), longest);
+		if (this.splits > 0 || this.extraRounds > 0) {
+			return longest;
+		}
+		Duration timeout = Durations.divide(this.quorum.nodeTimeout(), SPLIT_TIMEOUT_DIVISOR);
+		return Durations.min(Durations.max(timeout, MIN_SPLIT_TIMEOUT), longest);
 	}
 
 	/**
