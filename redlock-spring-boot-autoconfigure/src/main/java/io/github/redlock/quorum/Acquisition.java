@@ -66,8 +66,11 @@ final class Acquisition implements CallerQueues.Caller {
 
 	private final CompletableFuture<HeldLease> result = new CompletableFuture<>();
 
-	/** Completes with the first verdict, or when the caller stops waiting. */
-	private final CompletableFuture<@Nullable Void> firstVerdict = new CompletableFuture<>();
+	/**
+	 * Completes once this caller knows why it must wait, or stops waiting. Extra rounds
+	 * do not count: the next caller is about to be the first.
+	 */
+	private final CompletableFuture<@Nullable Void> explained = new CompletableFuture<>();
 
 	/** The timeout of the wait behind other callers. */
 	private Timer.Cancellable queueTimeout = Timer.Cancellable.NONE;
@@ -164,7 +167,7 @@ final class Acquisition implements CallerQueues.Caller {
 
 	// the exception should name the holder, which the first caller may not know yet
 	private void prepareToGiveUp() {
-		this.queueTimeout = this.context.afterFirstVerdictOn(this.keys, this::giveUpBehindOthers);
+		this.queueTimeout = this.context.afterExplanationFor(this.keys, this::giveUpBehindOthers);
 	}
 
 	private void giveUpBehindOthers() {
@@ -178,12 +181,9 @@ final class Acquisition implements CallerQueues.Caller {
 	 * Ask the masters soon, because a caller behind this one is about to give up.
 	 * @return a future that completes once waiting would reveal nothing more
 	 */
-	CompletableFuture<?> requestFirstVerdict() {
-		if (!this.context.callers().isFirst(this) || this.lossToReport != null) {
-			return Futures.done();
-		}
+	CompletableFuture<?> requestExplanation() {
 		this.retries.hurryFirstRound();
-		return this.firstVerdict;
+		return this.explained;
 	}
 
 	// the limiter orders by time: a poll counts from now, or old waiters starve new ones
@@ -200,11 +200,11 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	private void limiterTimedOut() {
-		// a reservation or a split vote must not make a free lock look busy
-		if (this.round != null && (this.round.foundLockTaken() || !this.round.verdict().join().isContended())) {
+		if (this.round != null && (this.round.isProbablyTaken() || !this.round.verdict().join().isContended())) {
 			giveUp(this.round);
 		}
 		else {
+			// a reservation or a split vote must not make a free lock look busy
 			fail(LockFailures.notAsked(this.keys, elapsed(), this.quorum.limiter().waiting()));
 		}
 	}
@@ -224,7 +224,7 @@ final class Acquisition implements CallerQueues.Caller {
 		if (this.round != null) {
 			this.largestToken = Math.max(this.largestToken, this.round.replies().max(AcquireReply::token));
 		}
-		int tokens = (this.queuedLocally || successor() != null) ? Grant.MAX_BATCH_SIZE : 1;
+		int tokens = (this.queuedLocally || this.context.callers().successor(this) != null) ? Grant.MAX_BATCH_SIZE : 1;
 		this.round = Round.above(this.largestToken, this.quorum, newRequest(tokens),
 				this.retries.splitTimeout(patience()));
 		return this.round;
@@ -241,7 +241,6 @@ final class Acquisition implements CallerQueues.Caller {
 			return;
 		}
 		this.lossToReport = (verdict != Verdict.WON) ? decided : null;
-		this.firstVerdict.complete(null);
 		Duration timeLeft = timeLeft();
 		if (verdict == Verdict.WON) {
 			this.quorum.acquisitionLogger().succeeded();
@@ -249,15 +248,20 @@ final class Acquisition implements CallerQueues.Caller {
 			succeed(Grant.first(decided));
 		}
 		else if (timeLeft.compareTo(Duration.ZERO) > 0) {
+			decided.enoughReplies().thenRun(() -> this.explained.complete(null));
 			this.retries.retry(decided, timeLeft);
 		}
+		else if (verdict == Verdict.SPLIT) {
+			// the queues may resolve it before a slow master replies
+			extraRoundOrGiveUp(decided);
+		}
 		else {
-			decided.holderKnown().thenRun(() -> orFail(() -> extraRoundOrGiveUp(decided)));
+			decided.enoughReplies().thenRun(() -> orFail(() -> extraRoundOrGiveUp(decided)));
 		}
 	}
 
 	private void extraRoundOrGiveUp(Round lost) {
-		if (!this.doneWaiting && !this.retries.retryInOvertime(lost)) {
+		if (!this.doneWaiting && !this.retries.tryExtraRound(lost)) {
 			giveUp(lost);
 		}
 	}
@@ -301,7 +305,7 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	private void vacatePlace() {
-		Acquisition successor = successor();
+		Acquisition successor = this.context.callers().successor(this);
 		// with several keys, one caller after the other could block the free ones forever
 		if (successor == null || this.keys.size() > 1) {
 			LockRequest request = newRequest(1);
@@ -319,7 +323,7 @@ final class Acquisition implements CallerQueues.Caller {
 
 	private void stopWaiting() {
 		this.doneWaiting = true;
-		this.firstVerdict.complete(null);
+		this.explained.complete(null);
 		this.retries.end();
 		this.queueTimeout.cancel();
 		if (this.waitingRound != null) {
@@ -350,7 +354,7 @@ final class Acquisition implements CallerQueues.Caller {
 	 * @return a future that completes once the lock is passed on or released
 	 */
 	CompletableFuture<Void> passOnOrRelease(Grant grant, Supplier<CompletableFuture<Void>> release) {
-		Acquisition successor = successor();
+		Acquisition successor = this.context.callers().successor(this);
 		if (successor != null) {
 			// it has the same keys, so no other caller becomes the first
 			this.context.callers().leave(this);
@@ -374,10 +378,6 @@ final class Acquisition implements CallerQueues.Caller {
 			orFail(() -> this.retries.beginAfter(released, newRequest(1), timeLeft()));
 		}
 		return released;
-	}
-
-	private @Nullable Acquisition successor() {
-		return this.context.callers().successor(this);
 	}
 
 	@Nullable LockWaiter waiter() {

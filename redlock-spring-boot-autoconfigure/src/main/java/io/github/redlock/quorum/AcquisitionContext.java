@@ -33,6 +33,7 @@ import io.github.redlock.quorum.queue.Tickets;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Round;
 import io.github.redlock.quorum.time.Durations;
+import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
@@ -108,19 +109,31 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 	}
 
 	/**
-	 * Run an action once the first caller of any of the keys has a verdict to report, and
-	 * after the call timeout at the latest. It may run twice.
+	 * Run an action once a lost round explains why keys cannot be acquired, or the first
+	 * caller of any of them has nothing more to reveal. That one may be about to give up,
+	 * and leave the keys to the next. The action runs after the call timeout at the
+	 * latest, and may run twice.
 	 * @return a handle to cancel the timeout
 	 */
-	Timer.Cancellable afterFirstVerdictOn(List<String> keys, Runnable action) {
-		CompletableFuture<?> verdict = CompletableFuture
-			.anyOf(firstCallers(keys).map(Acquisition::requestFirstVerdict).toArray(CompletableFuture[]::new));
-		if (verdict.isDone()) {
+	Timer.Cancellable afterExplanationFor(List<String> keys, Runnable action) {
+		CompletableFuture<?> explained = requestExplanationFor(keys);
+		if (explained.isDone()) {
 			action.run();
 			return Timer.Cancellable.NONE;
 		}
-		verdict.thenRunAsync(action, this.quorum.loop()::executeForCaller);
+		// in a later task, so that a caller that gives up has left the queues
+		explained.thenRunAsync(action, this.quorum.loop()::executeForCaller);
 		return this.quorum.loop().scheduleForCaller(action, this.quorum.callTimeout());
+	}
+
+	private CompletableFuture<?> requestExplanationFor(List<String> keys) {
+		if (!firstCallers(keys).allMatch(this.callers::isFirst)) {
+			// nobody asks for that key, and it must not stay blocked for a mere message
+			return Futures.done();
+		}
+		Round lost = lostRoundOn(keys).orElse(null);
+		return (lost != null) ? lost.enoughReplies() : CompletableFuture
+			.anyOf(firstCallers(keys).map(Acquisition::requestExplanation).toArray(CompletableFuture[]::new));
 	}
 
 	private Stream<Acquisition> firstCallers(List<String> keys) {

@@ -100,7 +100,7 @@
  * <li>The back-off while masters fail: {@code RetrySchedule.randomBackOff}. Its upper
  * bound, {@code QuorumSettings.maxBackOff}, also applies to failed renewals. Under
  * contention, there is no back-off: the next round depends on the replies and
- * announcements of the masters (each pause is limited to a second).
+ * announcements of the masters (each wait is limited to a second).
  * <li>How long a split vote waits for slow masters: {@code RetrySchedule.splitTimeout}.
  * <li>How often a suspended master is pinged, and a release retried:
  * {@code MasterWatch.MAINTENANCE_INTERVAL}.
@@ -109,7 +109,7 @@
  * in {@code Grant}.
  * <li>How long a free lock is reserved for the first process in the queue: twice its own
  * node timeout, which {@code AcquisitionContext.of} encodes in its name.
- * {@code RetrySchedule.retryInOvertime} outlasts that.
+ * {@code ExtraRounds} outlasts that.
  * <li>When a silent process is removed from a queue, and how many are notified of a
  * release: the scripts {@code locks.lua} and {@code break.lua}, and their counterparts
  * {@code memory.ProcessQueue} and {@code memory.LockTable}.

@@ -17,6 +17,7 @@
 package io.github.redlock.quorum;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -27,6 +28,7 @@ import io.github.redlock.LockBusyException;
 import io.github.redlock.quorum.round.Grant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -44,6 +46,8 @@ class ContentionTests {
 	private static final List<String> BOTH = List.of("a", "b");
 
 	private static final LockOptions PATIENT = new LockOptions(PausedWorld.LEASE, Duration.ofMinutes(1));
+
+	private static final LockOptions ONCE = PATIENT.withWaitFor(Duration.ZERO);
 
 	private final PausedWorld world = new PausedWorld();
 
@@ -80,7 +84,7 @@ class ContentionTests {
 		laterProcess().acquireAsync(BOTH, PATIENT);
 		QuorumLocks impatient = laterProcess();
 		int requests = this.world.requests();
-		CompletableFuture<Lease> once = impatient.acquireAsync(List.of("b"), PATIENT.withWaitFor(Duration.ZERO));
+		CompletableFuture<Lease> once = impatient.acquireAsync(List.of("b"), ONCE);
 		this.world.run(Duration.ofMillis(150));
 		assertThat(once).failsWithin(Duration.ZERO)
 			.withThrowableOfType(ExecutionException.class)
@@ -88,6 +92,81 @@ class ContentionTests {
 			.withMessageContainingAll("3 rounds", "needs further keys");
 		this.world.run(Duration.ofMillis(350));
 		assertThat(this.world.requests()).as("the waiter is not woken").isEqualTo(requests + 3);
+	}
+
+	@Test
+	void singleAttemptOutlastsACrashedProcessAndThenOneThatGivesUpOnSeveralKeys() {
+		holdA();
+		Lease holder = laterProcess().acquireAsync(List.of("b"), PATIENT).join();
+		this.world.queueCrashedProcess("b");
+		holder.close();
+		laterProcess().acquireAsync(BOTH, PATIENT.withWaitFor(Duration.ofMillis(200)));
+		CompletableFuture<Lease> once = laterProcess().acquireAsync(List.of("b"), ONCE);
+		this.world.run(Duration.ofMillis(201));
+		assertThat(once).succeedsWithin(Duration.ZERO);
+	}
+
+	@Test
+	void singleAttemptAcquiresAFreeKeyAfterTheExtraRoundOfTheCallerAhead() {
+		QuorumLocks process = processThatLearnsLateWhoHoldsA();
+		process.acquireAsync(BOTH, ONCE);
+		CompletableFuture<Lease> behind = process.acquireAsync(List.of("b"), ONCE);
+		this.world.run(Duration.ofMillis(10));
+		assertThat(behind).isNotDone();
+		this.world.run(Duration.ofMillis(50));
+		assertThat(behind).succeedsWithin(Duration.ZERO);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "0, 0", "0, 10", "5000, 0", "5000, 10" })
+	void singleAttemptBehindAnotherCallerReportsAHolderThatASlowMasterConfirms(int waitAhead, int millisLater) {
+		QuorumLocks process = processThatLearnsLateWhoHoldsA();
+		process.acquireAsync(List.of("a"), PATIENT.withWaitFor(Duration.ofMillis(waitAhead)));
+		this.world.run(Duration.ofMillis(millisLater));
+		CompletableFuture<Lease> behind = process.acquireAsync(List.of("a"), ONCE);
+		this.world.run(Duration.ofMillis(90));
+		assertReportsTheHolder(behind);
+	}
+
+	@Test
+	void singleAttemptsReportTheHolderDuringAllRoundsOfTheCallerAhead() {
+		QuorumLocks process = processThatLearnsLateWhoHoldsA();
+		process.acquireAsync(List.of("a"), PATIENT);
+		List<CompletableFuture<Lease>> attempts = new ArrayList<>();
+		for (int i = 0; i < 500; i++) {
+			attempts.add(process.acquireAsync(List.of("a"), ONCE));
+			this.world.run(Duration.ofMillis(5));
+		}
+		this.world.run(Duration.ofMillis(15));
+		attempts.forEach(ContentionTests::assertReportsTheHolder);
+	}
+
+	@Test
+	void singleAttemptAcquiresAFreeKeyAfterTwoCallersHaveGivenUpOnAnother() {
+		holdA();
+		QuorumLocks process = laterProcess();
+		delayMaster(Duration.ofMillis(15));
+		process.acquireAsync(List.of("a"), ONCE);
+		CompletableFuture<Lease> both = process.acquireAsync(BOTH, PATIENT.withWaitFor(Duration.ofMillis(18)));
+		this.world.run(Duration.ofMillis(20));
+		CompletableFuture<Lease> behind = process.acquireAsync(List.of("b"), ONCE);
+		this.world.run(Duration.ofMillis(100));
+		assertReportsTheHolder(both);
+		assertThat(behind).succeedsWithin(Duration.ZERO);
+	}
+
+	@Test
+	void singleAttemptOutlastsASplitVoteAfterManyRoundsBehindACrashedProcess() {
+		this.world.addFastMasters();
+		this.world.orphanLock("a");
+		Lease holder = holdA();
+		this.world.queueCrashedProcess("a", Duration.ofSeconds(1));
+		holder.close();
+		CompletableFuture<Lease> attempt = laterProcess().acquireAsync(List.of("a"), ONCE);
+		this.world.run(Duration.ofMillis(650));
+		this.world.lockAsForeignClient("a", Duration.ofMillis(100));
+		this.world.run(Duration.ofMillis(400));
+		assertThat(attempt).succeedsWithin(Duration.ZERO);
 	}
 
 	@Test
@@ -171,8 +250,7 @@ class ContentionTests {
 		IntStream.range(0, crashed).forEach((i) -> this.world.queueCrashedProcess("a", Duration.ofMillis(100)));
 		holder.close();
 		delayMaster(Duration.ofMillis(25));
-		CompletableFuture<Lease> attempt = laterProcess().acquireAsync(List.of("a"),
-				PATIENT.withWaitFor(Duration.ZERO));
+		CompletableFuture<Lease> attempt = laterProcess().acquireAsync(List.of("a"), ONCE);
 		this.world.run(Duration.ofMillis(500));
 		assertThat(attempt).succeedsWithin(Duration.ZERO);
 	}
@@ -216,8 +294,7 @@ class ContentionTests {
 		Lease holder = holdA();
 		IntStream.range(0, 3).forEach((i) -> this.world.queueCrashedProcess("a", Duration.ofSeconds(2)));
 		holder.close();
-		CompletableFuture<Lease> attempt = laterProcess().acquireAsync(List.of("a"),
-				PATIENT.withWaitFor(Duration.ZERO));
+		CompletableFuture<Lease> attempt = laterProcess().acquireAsync(List.of("a"), ONCE);
 		this.world.run(Duration.ofSeconds(4));
 		assertThat(attempt).succeedsWithin(Duration.ZERO);
 	}
@@ -278,6 +355,20 @@ class ContentionTests {
 		// a master keeps each lock for 50 ms longer than its lease
 		this.world.run(Duration.ofMillis(3 * 150 + 10));
 		assertThat(waiters).allSatisfy((waiter) -> assertThat(waiter).isCompleted());
+	}
+
+	private static void assertReportsTheHolder(CompletableFuture<Lease> attempt) {
+		assertThat(attempt).failsWithin(Duration.ZERO)
+			.withThrowableOfType(ExecutionException.class)
+			.withMessageContainingAll("is held", "for another", "other instances waiting: 0");
+	}
+
+	private QuorumLocks processThatLearnsLateWhoHoldsA() {
+		this.world.addFastMasters();
+		this.world.lockOnBareMajority("a");
+		QuorumLocks process = laterProcess();
+		delayMaster(Duration.ofMillis(15));
+		return process;
 	}
 
 	private void delayMaster(Duration latency) {

@@ -216,6 +216,17 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	}
 
 	/**
+	 * Let another process hold a key for a minute, except on one of the
+	 * {@link #addFastMasters fast} masters.
+	 * @param key the key
+	 */
+	void lockOnBareMajority(String key) {
+		LockRequest request = new LockRequest(List.of(key), "e".repeat(32), Duration.ofMinutes(1));
+		this.fastTables.get(1).acquire(request, 0);
+		this.table.acquire(request, 0);
+	}
+
+	/**
 	 * Let a client that ignores the queues request a key, as Redisson does.
 	 * @param key the key
 	 * @param lease when its lock expires

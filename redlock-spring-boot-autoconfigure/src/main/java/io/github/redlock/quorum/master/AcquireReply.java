@@ -88,7 +88,7 @@ public sealed interface AcquireReply {
 	 * The master granted the lock to the owner.
 	 *
 	 * @param token the fencing token that the master stored, the last one of those that
-	 * it reserved
+	 * it allocated
 	 * @param queue the queue, of which only the last ticket is reported
 	 */
 	record Granted(long token, QueueState queue) implements AcquireReply {

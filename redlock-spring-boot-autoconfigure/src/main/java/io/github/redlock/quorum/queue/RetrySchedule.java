@@ -22,9 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
-import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
-import io.github.redlock.quorum.master.AcquireReply.Reserved;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.round.Quorum;
@@ -50,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 public final class RetrySchedule {
 
 	/**
-	 * The longest pause, since announcements can be lost. The masters rely on it: they
+	 * The longest wait, since announcements can be lost. The masters rely on it: they
 	 * reserve keys for a blocked process only a little longer.
 	 */
 	private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
@@ -60,15 +58,6 @@ public final class RetrySchedule {
 
 	/** Healthy masters may answer this far apart, however short the node timeout is. */
 	private static final Duration MIN_SPLIT_TIMEOUT = Duration.ofMillis(5);
-
-	/** How many further rounds suffice to resolve a split vote. */
-	private static final int RETRIES_FOR_SPLIT_VOTE = 4;
-
-	/**
-	 * How many whole reservations it may take to evict crashed processes. One evicts the
-	 * first process, and another up to 32 together. The rest is for the rounds.
-	 */
-	private static final int RESERVATIONS_FOR_EVICTIONS = 4;
 
 	private final Quorum quorum;
 
@@ -107,14 +96,8 @@ public final class RetrySchedule {
 	/** How many rounds in a row have ended in a split vote. */
 	private int splits;
 
-	/** How many rounds were scheduled after the wait time had elapsed. */
-	private int extraRounds;
-
-	/** When the first of them was scheduled, by the monotonic clock. */
-	private long overtimeStart;
-
-	/** The longest reservation that masters have reported since then, in nanoseconds. */
-	private long longestReservation;
+	/** Exists once the wait time has elapsed. */
+	private @Nullable ExtraRounds extraRounds;
 
 	private Timer.Cancellable foreignReleases = Timer.Cancellable.NONE;
 
@@ -149,7 +132,7 @@ public final class RetrySchedule {
 	 * recent foreign holder, it also joins the queue, but waits for one node timeout, so
 	 * that the foreign client can acquire the lock.
 	 * @param release completes when the masters have confirmed the release
-	 * @param longest the maximum pause before the round
+	 * @param longest the maximum wait before the round
 	 */
 	public void beginAfter(CompletableFuture<?> release, LockRequest request, Duration longest) {
 		this.announcements.register(this.keys, this);
@@ -204,7 +187,7 @@ public final class RetrySchedule {
 
 	/**
 	 * Schedule the next round after one that was lost.
-	 * @param longest the maximum pause before it
+	 * @param longest the maximum wait before it
 	 */
 	public void retry(Round lost, Duration longest) {
 		Verdict verdict = lost.verdict().join();
@@ -213,8 +196,8 @@ public final class RetrySchedule {
 		this.failures = verdict.isContended() ? 0 : this.failures + 1;
 		if (verdict.isContended()) {
 			// contenders release their grants soon, but an orphaned lock must expire
-			Duration pause = (this.splits == 1) ? this.quorum.settings().retryMinDelay() : replies.majorityFreeAfter();
-			awaitTurn(Durations.min(pause, longest), replies.masters(Granted.class::isInstance),
+			Duration wait = (this.splits == 1) ? this.quorum.settings().retryMinDelay() : replies.majorityFreeAfter();
+			awaitTurn(Durations.min(wait, longest), replies.masters(Granted.class::isInstance),
 					replies.hasForeignHolder());
 		}
 		else {
@@ -223,38 +206,18 @@ public final class RetrySchedule {
 	}
 
 	/**
-	 * Schedule an extra round although the wait time has elapsed, if the lock may be
-	 * free. Otherwise, all contenders could fail on a free lock.
+	 * Schedule a round although the wait time has elapsed, if {@link ExtraRounds} allows.
 	 * @return whether the caller continues
 	 */
-	public boolean retryInOvertime(Round lost) {
-		long now = this.quorum.clocks().nanoTime();
-		if (this.extraRounds == 0) {
-			this.overtimeStart = now;
-			this.longestReservation = this.quorum.callTimeout().toNanos();
+	public boolean tryExtraRound(Round lost) {
+		if (this.extraRounds == null) {
+			this.extraRounds = new ExtraRounds(this.quorum);
 		}
-		this.longestReservation = Math.max(this.longestReservation, lost.replies().max(RetrySchedule::reservedNanos));
-		if (!isWorthAnExtraRound(lost, now - this.overtimeStart)) {
+		if (!this.extraRounds.tryContinueAfter(lost)) {
 			return false;
 		}
-		this.extraRounds++;
 		retry(lost, this.quorum.callTimeout());
 		return true;
-	}
-
-	private static long reservedNanos(AcquireReply reply) {
-		Duration left = (reply instanceof Reserved) ? reply.remaining() : null;
-		return (left != null) ? left.toNanos() : 0;
-	}
-
-	private boolean isWorthAnExtraRound(Round lost, long elapsedNanos) {
-		if (lost.replies().isReservedForBlockedProcess()) {
-			// if that process does not wait either, it leaves within one call
-			return elapsedNanos < this.quorum.callTimeout().toNanos();
-		}
-		boolean evicting = !lost.replies().masters(Reserved.class::isInstance).isEmpty()
-				&& elapsedNanos < RESERVATIONS_FOR_EVICTIONS * this.longestReservation;
-		return lost.isLossTransient() && (this.extraRounds < RETRIES_FOR_SPLIT_VOTE || evicting);
 	}
 
 	/**
@@ -265,7 +228,7 @@ public final class RetrySchedule {
 	 * @param longest the maximum
 	 */
 	public Duration splitTimeout(Duration longest) {
-		if (this.splits > 0 || this.extraRounds > 0) {
+		if (this.splits > 0 || this.extraRounds != null) {
 			return longest;
 		}
 		Duration timeout = Durations.divide(this.quorum.nodeTimeout(), SPLIT_TIMEOUT_DIVISOR);
@@ -289,14 +252,14 @@ public final class RetrySchedule {
 		startTimer(Durations.min(pause, POLL_INTERVAL));
 	}
 
-	void awaitTurn(Duration pause, List<Master> granted, boolean foreignHolder) {
+	void awaitTurn(Duration longest, List<Master> granted, boolean foreignHolder) {
 		this.announcements.subscribe();
 		if (foreignHolder && this.foreignReleases == Timer.Cancellable.NONE) {
 			this.foreignReleases = this.announcements.subscribeToReleases(this.keys, this::markReady);
 		}
 		// first, since the wait may end at once
 		granted.forEach(this::markReady);
-		awaitDeadline(pause);
+		awaitDeadline(longest);
 	}
 
 	void announced(Master master, int ahead) {
@@ -319,7 +282,7 @@ public final class RetrySchedule {
 		}
 	}
 
-	// limits the current wait for a turn, or the one after the current round
+	// limits the current or the next wait for a turn; the round after it is no poll
 	private void askWithin(Duration limit) {
 		this.mayBeFree = true;
 		this.onMayBeFree.run();
@@ -332,10 +295,10 @@ public final class RetrySchedule {
 	}
 
 	private void awaitDeadline(Duration longest) {
-		Duration pause = Durations.min(longest, untilDeadline());
-		setDeadline(pause);
+		Duration wait = Durations.min(longest, untilDeadline());
+		setDeadline(wait);
 		this.awaitingTurn = true;
-		startTimer(pause);
+		startTimer(wait);
 	}
 
 	private void setDeadline(Duration fromNow) {
@@ -346,13 +309,13 @@ public final class RetrySchedule {
 		return Duration.ofNanos(Math.max(0, this.deadline - this.quorum.clocks().nanoTime()));
 	}
 
-	private void startTimer(Duration pause) {
+	private void startTimer(Duration delay) {
 		this.timer.cancel();
-		if (pause.isNegative() || pause.isZero()) {
+		if (delay.isNegative() || delay.isZero()) {
 			roundIsDue();
 		}
 		else {
-			this.timer = this.quorum.loop().scheduleForCaller(this::roundIsDue, pause);
+			this.timer = this.quorum.loop().scheduleForCaller(this::roundIsDue, delay);
 		}
 	}
 
@@ -366,7 +329,7 @@ public final class RetrySchedule {
 	 * last one found the lock taken, and nothing was announced since.
 	 */
 	public boolean isPollAfter(Round lost) {
-		return !this.mayBeFree && lost.foundLockTaken();
+		return !this.mayBeFree && lost.isProbablyTaken();
 	}
 
 	/**

@@ -22,7 +22,7 @@
  * only the first one asks the masters, and it stays first while it holds the lock.
  * <li>It asks with a <b>ticket</b> ({@link io.github.redlock.quorum.queue.Tickets}). A
  * master that refuses puts the process into the <b>queue</b> of each key, and keeps it
- * there as long as it keeps asking.
+ * there until ten seconds after its last request.
  * <li>The refusals name the <b>holder</b>. It is reported if a majority names it. The
  * lock is busy if that owner's masters and those that have not voted are a majority.
  * <li>When the lock is released, the masters <b>announce</b> that to the first eight
@@ -34,11 +34,13 @@
  * missed.
  * <li>Otherwise, the process asks when the lease expires, and after a second at the
  * latest. If only a minority is ready, or others are ahead, an announcement limits the
- * wait to one node timeout for each position. A round that follows a refusal by a holder,
- * with no announcement since, is a <b>poll</b>: under load, it waits behind other rounds.
+ * wait to one node timeout, plus one for each process ahead. A round that follows a
+ * refusal by a holder, with no announcement since, is a <b>poll</b>: under load, it waits
+ * behind other rounds.
  * <li>If another process asks for the free lock, it is <b>reserved</b> for the first one,
- * which may have crashed. If the reservation expires, that one is <b>evicted</b> from the
- * queue until it asks again. Any others that are ahead must then answer at the same time.
+ * which may have crashed. The master summons it with another announcement. If the
+ * reservation expires, that one is <b>evicted</b> from the queue until it asks again. Any
+ * others that are ahead must then answer at the same time.
  * <li>If the winner has waited behind a caller of its process, or one waits behind it,
  * the round allocates a <b>token range</b>. The lock then passes on to the successor, the
  * next caller for the same keys, with the next token. At the end of this <b>batch</b>
@@ -46,8 +48,9 @@
  * release, the process takes a new ticket for its next caller, and rejoins the queue. The
  * replies count as announcements, so that caller usually needs a single round.
  * <li>In a <b>split vote</b>, each contender wins only a minority. They release it, stay
- * in the queues, and the smallest ticket wins the next round. Only that round waits for
- * slow masters, in case an orphaned lock has caused the split.
+ * in the queues, and the smallest ticket wins the next round. The first round waits only
+ * briefly for slow masters. The next one waits for all, in case an orphaned lock has
+ * caused the split.
  * </ol>
  * Four further concepts apply to other kinds of callers:
  * <ul>
@@ -55,10 +58,10 @@
  * requests reserves its free keys until the next one is due, or it would starve.
  * <li>A caller that gives up <b>leaves</b> the queues, or passes its place on to the next
  * caller for the same key. A caller that times out behind another one reports the last
- * lost round of that one, and waits for up to one call timeout if there is none yet.
+ * lost round of that one, and waits for up to one call timeout until that is conclusive.
  * <li>A caller whose wait time has elapsed gets <b>extra rounds</b> until a majority
- * names the same holder: four, or more while it evicts crashed processes. Otherwise, all
- * contenders could fail on a free lock.
+ * names the same holder: at least four, and enough to evict crashed processes. Otherwise,
+ * all contenders could fail on a free lock.
  * <li>A <b>foreign holder</b>, such as Redisson, ignores the queue. A caller that waits
  * for one listens to all releases. Its process then pauses after each batch.
  * </ul>

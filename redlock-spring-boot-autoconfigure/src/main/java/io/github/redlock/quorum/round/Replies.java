@@ -141,20 +141,27 @@ public final class Replies {
 		return isMajority(masters + this.quorum.size() - votes());
 	}
 
+	// requires isLost()
 	Verdict lossReason() {
-		boolean refused = votes() > granted();
 		int unsettled = count((reply) -> reply instanceof NewMaster || reply instanceof ClockSet);
-		if (!refused && isMajority(granted() + unsettled)) {
+		if (votes() == granted() && isMajority(granted() + unsettled)) {
 			return Verdict.MASTERS_UNSETTLED;
 		}
-		if (!refused || !isMajority(votes() + missing())) {
+		if (!isMajority(votes() + missing())) {
 			return Verdict.NO_QUORUM;
 		}
-		int held = heldByOneOwner();
-		if (held > 0 && mayBeMajority(held)) {
+		if (mayBeMajority(heldByOneOwner())) {
 			return Verdict.BUSY;
 		}
 		return (count(Reserved.class::isInstance) > 0) ? Verdict.RESERVED : Verdict.SPLIT;
+	}
+
+	/**
+	 * Return the longest time that is left of a reservation with a known end, or zero.
+	 */
+	public Duration longestReservation() {
+		return Duration.ofNanos(max(
+				(reply) -> (reply instanceof Reserved && reply.remaining() != null) ? reply.remaining().toNanos() : 0));
 	}
 
 	/**
@@ -165,7 +172,7 @@ public final class Replies {
 	}
 
 	/**
-	 * Return whether a client that does not queue on the masters holds the lock.
+	 * Return whether a client that ignores the queues holds the lock on any master.
 	 */
 	public boolean hasForeignHolder() {
 		return heldByForeignOwners() > 0;

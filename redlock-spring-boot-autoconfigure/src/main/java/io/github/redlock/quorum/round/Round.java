@@ -266,9 +266,11 @@ public final class Round {
 	}
 
 	/**
-	 * Return whether this round was lost for a reason that may be gone in a moment.
+	 * Return whether this round was lost for a reason that may be gone in a moment. Even
+	 * a lock that is {@link #isProbablyTaken() probably taken} may be free soon, unless a
+	 * majority names its holder.
 	 */
-	public boolean isLossTransient() {
+	public boolean mayBeFreeSoon() {
 		return switch (this.verdict.join()) {
 			case MASTERS_UNSETTLED, CLOCKS_DIFFER -> true;
 			case BUSY, RESERVED, SPLIT -> !this.replies.isHeldOnMajority();
@@ -280,7 +282,7 @@ public final class Round {
 	 * Return whether this round was lost to a holder, or to a process that is first in
 	 * the queue and waits for further keys.
 	 */
-	public boolean foundLockTaken() {
+	public boolean isProbablyTaken() {
 		return this.verdict.join() == Verdict.BUSY || this.replies.isHeldOnMajority()
 				|| this.replies.isReservedForBlockedProcess();
 	}
@@ -293,10 +295,11 @@ public final class Round {
 	}
 
 	/**
-	 * Return a future that completes once no missing reply is likely to name the holder.
+	 * Return a future that completes once no missing reply is likely to name a holder.
 	 */
-	public CompletableFuture<?> holderKnown() {
-		return (this.verdict.join() == Verdict.BUSY && holder() == null) ? this.allReplies : Futures.done();
+	public CompletableFuture<?> enoughReplies() {
+		boolean mayBeHeld = this.verdict.join() == Verdict.BUSY || this.verdict.join() == Verdict.SPLIT;
+		return (mayBeHeld && holder() == null) ? this.allReplies : Futures.done();
 	}
 
 	/**

@@ -32,7 +32,10 @@ public enum Verdict {
 	 */
 	RESERVED,
 
-	/** Concurrent requests split the vote, and no holder is known. */
+	/**
+	 * Nobody is known to have won: contenders have split the vote, the deciding masters
+	 * are slow, or an operator is breaking the lock. The queues decide the next round.
+	 */
 	SPLIT,
 
 	/** A majority granted the lock, but too late for any validity to be left. */

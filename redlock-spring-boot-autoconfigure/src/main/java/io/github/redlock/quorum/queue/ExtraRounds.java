@@ -1,0 +1,77 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.quorum.queue;
+
+import java.util.Objects;
+
+import io.github.redlock.quorum.round.Quorum;
+import io.github.redlock.quorum.round.Replies;
+import io.github.redlock.quorum.round.Round;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the rounds of a caller whose wait time has elapsed. It continues briefly while
+ * the lock may be free, or all contenders could fail on a free lock. All times are in
+ * nanoseconds, by the monotonic clock.
+ */
+final class ExtraRounds {
+
+	/** Enough to resolve a split vote, even if this process is slow. */
+	private static final int MIN_ROUNDS = 4;
+
+	/**
+	 * How many whole reservations it may take to evict crashed processes. One evicts the
+	 * first process, and another up to 32 together. The rest is for the rounds.
+	 */
+	private static final int RESERVATIONS_FOR_EVICTIONS = 4;
+
+	private final Quorum quorum;
+
+	private final long start;
+
+	private int losses;
+
+	private long longestReservation;
+
+	/** When the lock was first found reserved for a blocked process. */
+	private @Nullable Long blockedSince;
+
+	ExtraRounds(Quorum quorum) {
+		this.quorum = quorum;
+		this.start = quorum.clocks().nanoTime();
+		this.longestReservation = quorum.callTimeout().toNanos();
+	}
+
+	/**
+	 * Count a lost round, and return whether the caller gets another one.
+	 */
+	boolean tryContinueAfter(Round lost) {
+		long now = this.quorum.clocks().nanoTime();
+		Replies replies = lost.replies();
+		this.losses++;
+		this.longestReservation = Math.max(this.longestReservation, replies.longestReservation().toNanos());
+		boolean queuesMayDecide = lost.verdict().join().isContended()
+				&& now - this.start < RESERVATIONS_FOR_EVICTIONS * this.longestReservation;
+		if (replies.isReservedForBlockedProcess()) {
+			// if that process does not wait either, it leaves within one call
+			this.blockedSince = Objects.requireNonNullElse(this.blockedSince, now);
+			return queuesMayDecide && now - this.blockedSince < this.quorum.callTimeout().toNanos();
+		}
+		return lost.mayBeFreeSoon() && (this.losses <= MIN_ROUNDS || queuesMayDecide);
+	}
+
+}
