@@ -123,10 +123,14 @@ final class ObservedLocks implements QuorumObserver {
 			return logFailure(() -> {
 				HoldObservationContext held = new HoldObservationContext(lease);
 				// this thread belongs to the engine or to the previous holder of the lock
-				try (Observation.Scope scope = this.caller.openScope()) {
+				Observation.Scope scope = this.caller.openScope();
+				try {
 					Observation hold = Observation.createNotStarted(ObservedLocks.this.holdConvention,
 							ObservedLocks.this.defaultHoldConvention, () -> held, ObservedLocks.this.registry);
 					return new ObservedHolding(hold.start(), held);
+				}
+				finally {
+					logFailure(scope::close);
 				}
 			}, Holding.NONE);
 		}

@@ -219,6 +219,19 @@ class RedLockObservationTests {
 	}
 
 	@Test
+	void holdIsStoppedAlthoughAHandlerFailsToCloseTheScopeOfTheCaller() {
+		this.runner.run((context) -> {
+			Failing handler = new Failing("close caller on redlock-");
+			ObservationRegistry registry = context.getBean(ObservationRegistry.class);
+			registry.observationConfig().observationHandler(handler);
+			RedLockClient redLock = context.getBean(RedLockClient.class);
+			Observation.createNotStarted("caller", registry).observe(() -> redLock.lock("a").acquire().close());
+			assertThat(handler.failed).isTrue();
+			assertThat(handler.stops).containsExactly("redlock.acquire", "redlock.hold", "caller");
+		});
+	}
+
+	@Test
 	void backsOffWithoutLocksOrARegistry() {
 		this.runner.withPropertyValues("redlock.enabled=false")
 			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(ObservedLocks.class));
@@ -332,9 +345,14 @@ class RedLockObservationTests {
 			failAt("stop " + context.getName());
 		}
 
+		@Override
+		public void onScopeClosed(Observation.Context context) {
+			failAt("close " + context.getName() + " on " + Thread.currentThread().getName());
+		}
+
 		@SuppressWarnings("unchecked")
 		private <E extends Throwable> void failAt(String current) throws E {
-			if (current.equals(this.step)) {
+			if (current.startsWith(this.step)) {
 				this.failed = true;
 				throw (E) new IOException(current);
 			}
