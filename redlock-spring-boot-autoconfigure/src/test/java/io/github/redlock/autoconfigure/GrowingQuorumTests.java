@@ -17,7 +17,8 @@
 package io.github.redlock.autoconfigure;
 
 import java.util.List;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.github.redlock.Lease;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -64,15 +66,19 @@ class GrowingQuorumTests {
 	private boolean haveTwoHolders(int before, int after) {
 		try (ConfigurableApplicationContext old = instance(before);
 				ConfigurableApplicationContext next = instance(after)) {
-			return Stream.iterate(0, (i) -> i + 1).limit(TRIES).anyMatch((i) -> {
-				String key = before + "-" + after + "-" + i;
-				Lease first = client(old).lock(key).acquire();
-				Optional<Lease> second = client(next).lock(key).tryAcquire();
-				boolean both = second.isPresent() && first.isValid();
-				second.ifPresent(Lease::close);
-				first.close();
-				return both;
-			});
+			// all at once: an attempt takes extra rounds if no majority names a holder
+			List<CompletableFuture<Boolean>> tries = IntStream.range(0, TRIES)
+				.mapToObj((i) -> CompletableFuture.supplyAsync(
+						() -> haveTwoHolders(client(old), client(next), before + "-" + after + "-" + i),
+						new SimpleAsyncTaskExecutor()))
+				.toList();
+			return tries.stream().map(CompletableFuture::join).toList().contains(true);
+		}
+	}
+
+	private static boolean haveTwoHolders(RedLockClient old, RedLockClient next, String key) {
+		try (Lease first = old.lock(key).acquire(); Lease second = next.lock(key).tryAcquire().orElse(null)) {
+			return second != null && first.isValid();
 		}
 	}
 
