@@ -34,7 +34,8 @@ import org.springframework.core.annotation.AliasFor;
  * <ul>
  * <li>a method of a class or an interface
  * <li>a class: all methods that it or a subclass declares, except private and static
- * ones. Methods inherited from a superclass without the annotation are not locked.
+ * ones, and injection methods such as those with {@code @Autowired}. Methods inherited
+ * from a superclass without the annotation are not locked.
  * <li>an interface: all of its methods
  * <li>a custom annotation, whose attributes can be {@linkplain AliasFor aliases} of these
  * </ul>

@@ -260,8 +260,7 @@ public final class RedLockAutoConfiguration {
 			return shutdown.closeLast(new RedLockedAspectBinding(interceptor));
 		}
 
-		// a bean post-processor, so that the aspect is bound before any bean calls a
-		// woven method
+		// a bean post-processor, so that the aspect is bound before ordinary beans exist
 		@Bean
 		@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 		static WovenMethodsChecker redLockedMethodsChecker(ObjectProvider<LockedMethods> methods,

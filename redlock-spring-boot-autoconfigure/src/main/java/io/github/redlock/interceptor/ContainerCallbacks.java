@@ -28,9 +28,12 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.Aware;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -38,6 +41,10 @@ import org.springframework.util.ClassUtils;
  * proxy: those that inject, initialize or destroy it.
  */
 final class ContainerCallbacks {
+
+	private static final List<String> INJECTION_ANNOTATIONS = List.of(Autowired.class.getName(), Value.class.getName(),
+			"jakarta.inject.Inject", "javax.inject.Inject", "jakarta.annotation.Resource", "javax.annotation.Resource",
+			"jakarta.ejb.EJB", "jakarta.persistence.PersistenceContext", "jakarta.persistence.PersistenceUnit");
 
 	private ContainerCallbacks() {
 	}
@@ -71,18 +78,18 @@ final class ContainerCallbacks {
 
 	/**
 	 * Return whether a method exists only to inject what the bean needs. A business
-	 * interface may extend an {@link Aware} interface, so its methods do not count.
+	 * interface may extend an {@link Aware} interface, so its methods do not count. No
+	 * bean definition is needed, since Spring also injects into other objects.
 	 * @param method the method
 	 * @param type the class of the bean
-	 * @param definition the definition of the bean
 	 * @return whether it is an injection point, or a setter of an interface that directly
 	 * extends {@link Aware}
 	 */
-	static boolean isInjection(Method method, Class<?> type, RootBeanDefinition definition) {
+	static boolean isOnlyForInjection(Method method, Class<?> type) {
 		Class<?> declaring = ClassUtils.getInterfaceMethodIfPossible(method, type).getDeclaringClass();
 		boolean setter = method.getName().matches("set\\p{Lu}.*") && method.getParameterCount() == 1;
 		return (setter && declaring.isInterface() && List.of(declaring.getInterfaces()).contains(Aware.class))
-				|| definition.isExternallyManagedConfigMember(method);
+				|| INJECTION_ANNOTATIONS.stream().anyMatch(MergedAnnotations.from(method)::isPresent);
 	}
 
 	private static boolean isLifecycleMethod(Method method, RootBeanDefinition definition) {

@@ -187,15 +187,6 @@ public class LockedMethods {
 	}
 
 	/**
-	 * Let a woven method run without a lock, although its class is annotated.
-	 * @param method the method
-	 * @param beanClass the class of the bean
-	 */
-	void exempt(Method method, Class<?> beanClass) {
-		this.exempt.put(new MethodClassKey(method, beanClass), true);
-	}
-
-	/**
 	 * Return the type that stands for the class of a bean. The class of a JDK proxy has
 	 * another name in each run.
 	 * @param type the class of the bean
@@ -250,7 +241,11 @@ public class LockedMethods {
 		if (found == null && !onInterfaces.isEmpty()) {
 			found = onInterfaces.get(0);
 		}
-		return (found != null && !isFallback(specific, targetClass, found.getString("fallback"))) ? found : null;
+		if (found == null || isFallback(specific, targetClass, found.getString("fallback"))) {
+			return null;
+		}
+		// otherwise, a busy lock would fail or skip the injection
+		return ContainerCallbacks.isOnlyForInjection(specific, targetClass) ? null : found;
 	}
 
 	/**

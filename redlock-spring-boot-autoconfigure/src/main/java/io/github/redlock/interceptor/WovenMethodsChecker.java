@@ -29,14 +29,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import io.github.redlock.RedLocked;
 
 import org.springframework.aop.scope.ScopedObject;
-import org.springframework.aop.support.AopUtils;
-import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -58,25 +55,6 @@ public class WovenMethodsChecker extends LockedMethodsChecker {
 	 */
 	public WovenMethodsChecker(SingletonSupplier<LockedMethods> methods, TransactionDetector transactions) {
 		super(methods, transactions);
-	}
-
-	@Override
-	public void postProcessMergedBeanDefinition(RootBeanDefinition definition, Class<?> type, String beanName) {
-		super.postProcessMergedBeanDefinition(definition, type, beanName);
-		Class<?> userClass = ClassUtils.getUserClass(type);
-		for (Method method : lockedMethods(userClass)) {
-			// otherwise, a busy lock would fail or skip the injection
-			if (!LockedMethods.isAnnotated(method, userClass)
-					&& ContainerCallbacks.isInjection(method, userClass, definition)) {
-				exemptWithOverridden(method, userClass);
-			}
-		}
-	}
-
-	// the method may call them with super
-	private void exemptWithOverridden(Method method, Class<?> userClass) {
-		ReflectionUtils.doWithMethods(userClass, (each) -> methods().exempt(each, userClass),
-				(each) -> AopUtils.getMostSpecificMethod(each, userClass).equals(method));
 	}
 
 	// in a circular reference, only this method sees the proxy

@@ -36,6 +36,7 @@ import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanDefinitionCustomizer;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -195,7 +196,7 @@ class UnguardedMethodsTests {
 	@Test
 	void acceptsInjectionIntoAnAnnotatedClass() {
 		this.contexts.withBean(InjectedOnClass.class)
-			.run((context) -> assertThat(context.getBean(InjectedOnClass.class).work()).isTrue());
+			.run((context) -> assertThat(context.getBean(InjectedOnClass.class).work("a")).isTrue());
 	}
 
 	@Test
@@ -405,7 +406,7 @@ class UnguardedMethodsTests {
 
 	}
 
-	@RedLocked
+	@RedLocked(key = "#order")
 	static class InjectedOnClass implements BeanNameAware {
 
 		@Autowired
@@ -416,7 +417,11 @@ class UnguardedMethodsTests {
 		public void setBeanName(String name) {
 		}
 
-		boolean work() {
+		@Value("10")
+		void setLimit(int limit) {
+		}
+
+		boolean work(String order) {
 			return locked();
 		}
 

@@ -252,6 +252,18 @@ class WeavingTests {
 	}
 
 	@Test
+	void injectsIntoAnObjectWithoutABeanDefinitionWhileItsLockIsHeld() {
+		Applications.of(masters, "aspectj", Till.class).run((application) -> {
+			try (Lease held = application.getBean(RedLockClient.class).lock("report").acquire()) {
+				Report report = new Report();
+				application.getAutowireCapableBeanFactory().autowireBean(report);
+				assertThat(report.till).isNotNull();
+				assertThat(held.isValid()).isTrue();
+			}
+		});
+	}
+
+	@Test
 	void guardsABusinessMethodWhoseInterfaceExtendsAnAwareInterface() {
 		Applications.of(masters, "aspectj", Till.class).withBean(SalesReport.class).run((application) -> {
 			SalesReport report = application.getBean(SalesReport.class);
