@@ -67,8 +67,8 @@ final class Acquisition implements CallerQueues.Caller {
 	private final CompletableFuture<HeldLease> result = new CompletableFuture<>();
 
 	/**
-	 * Completes once this caller knows why it must wait, or stops waiting. Extra rounds
-	 * do not count: the next caller is about to be the first.
+	 * Completes once this caller knows why it must wait, or stops waiting. A caller
+	 * without time left is about to stop, so those behind it await that.
 	 */
 	private final CompletableFuture<@Nullable Void> explained = new CompletableFuture<>();
 

@@ -128,7 +128,7 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 
 	private CompletableFuture<?> requestExplanationFor(List<String> keys) {
 		if (!firstCallers(keys).allMatch(this.callers::isFirst)) {
-			// nobody asks for that key, and it must not stay blocked for a mere message
+			// waiting for the holder's name would block a key that may be free
 			return Futures.done();
 		}
 		Round lost = lostRoundOn(keys).orElse(null);

@@ -58,10 +58,10 @@
  * requests reserves its free keys until the next one is due, or it would starve.
  * <li>A caller that gives up <b>leaves</b> the queues, or passes its place on to the next
  * caller for the same key. A caller that times out behind another one reports the last
- * lost round of that one, and waits for up to one call timeout until that is conclusive.
+ * lost round of that one, and waits for up to one call timeout for its replies.
  * <li>A caller whose wait time has elapsed gets <b>extra rounds</b> until a majority
- * names the same holder: at least four, and enough to evict crashed processes. Otherwise,
- * all contenders could fail on a free lock.
+ * names the same holder: enough to resolve a split vote, and to evict crashed processes.
+ * Otherwise, all contenders could fail on a free lock.
  * <li>A <b>foreign holder</b>, such as Redisson, ignores the queue. A caller that waits
  * for one listens to all releases. Its process then pauses after each batch.
  * </ul>
