@@ -82,13 +82,14 @@ final class ContainerCallbacks {
 	 * bean definition is needed, since Spring also injects into other objects.
 	 * @param method the method
 	 * @param type the class of the bean
-	 * @return whether it is an injection point, or a setter of an interface that directly
-	 * extends {@link Aware}
+	 * @return whether it is an injection point, or a setter of one of Spring's own
+	 * {@link Aware} interfaces
 	 */
 	static boolean isOnlyForInjection(Method method, Class<?> type) {
 		Class<?> declaring = ClassUtils.getInterfaceMethodIfPossible(method, type).getDeclaringClass();
 		boolean setter = method.getName().matches("set\\p{Lu}.*") && method.getParameterCount() == 1;
-		return (setter && declaring.isInterface() && List.of(declaring.getInterfaces()).contains(Aware.class))
+		boolean ofSpring = declaring.isInterface() && declaring.getName().startsWith("org.springframework.");
+		return (setter && ofSpring && List.of(declaring.getInterfaces()).contains(Aware.class))
 				|| INJECTION_ANNOTATIONS.stream().anyMatch(MergedAnnotations.from(method)::isPresent);
 	}
 

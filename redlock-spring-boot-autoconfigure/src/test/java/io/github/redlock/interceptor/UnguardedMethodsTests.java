@@ -30,6 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.beans.factory.Aware;
 import org.springframework.beans.factory.BeanNameAware;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.FactoryBean;
@@ -197,6 +198,12 @@ class UnguardedMethodsTests {
 	void acceptsInjectionIntoAnAnnotatedClass() {
 		this.contexts.withBean(InjectedOnClass.class)
 			.run((context) -> assertThat(context.getBean(InjectedOnClass.class).work("a")).isTrue());
+	}
+
+	@Test
+	void locksASetterOfTheApplicationsOwnAwareInterface() {
+		this.contexts.withBean(Account.class)
+			.run((context) -> assertThat(context.getBean(BalanceAware.class).setBalance(1)).isTrue());
 	}
 
 	@Test
@@ -422,6 +429,22 @@ class UnguardedMethodsTests {
 		}
 
 		boolean work(String order) {
+			return locked();
+		}
+
+	}
+
+	interface BalanceAware extends Aware {
+
+		boolean setBalance(long balance);
+
+	}
+
+	@RedLocked
+	static class Account implements BalanceAware {
+
+		@Override
+		public boolean setBalance(long balance) {
 			return locked();
 		}
 
