@@ -36,7 +36,7 @@ import org.springframework.core.annotation.AliasFor;
  * <li>a class: all methods that it or a subclass declares, except private and static
  * ones, and injection methods such as those with {@code @Autowired}. Methods inherited
  * from a superclass without the annotation are not locked.
- * <li>an interface: its methods, with the same exceptions
+ * <li>an interface: its methods, except private, static and injection methods
  * <li>a custom annotation, whose attributes can be {@linkplain AliasFor aliases} of these
  * </ul>
  * If several annotations cover a method, the closest one applies.

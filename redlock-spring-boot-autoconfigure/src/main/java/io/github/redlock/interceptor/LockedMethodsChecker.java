@@ -105,7 +105,7 @@ abstract class LockedMethodsChecker
 		return bean;
 	}
 
-	LockedMethods methods() {
+	private LockedMethods methods() {
 		return this.methods.obtain();
 	}
 
