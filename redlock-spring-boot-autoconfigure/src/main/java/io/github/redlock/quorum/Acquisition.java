@@ -19,34 +19,33 @@ package io.github.redlock.quorum;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 import io.github.redlock.RedLockException;
-import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.queue.CallerQueues;
-import io.github.redlock.quorum.queue.RetrySchedule;
+import io.github.redlock.quorum.queue.Contender;
 import io.github.redlock.quorum.round.Grant;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Round;
-import io.github.redlock.quorum.round.RoundLimiter.WaitingRound;
-import io.github.redlock.quorum.round.Verdict;
-import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One caller, from its request until it leaves the {@link CallerQueues}. Once it is the
- * first there, it runs round after round until one is won or it gives up. After the wait
- * time, it only continues briefly, if the lock may be free. When its
- * {@link RetrySchedule} finds a round due, {@code awaitLimiter} waits for the
- * {@code RoundLimiter}, {@code beginRound} asks the masters, and {@code roundDecided}
- * ends the acquisition or schedules the next round. Only the first caller asks, so a
- * process has one ticket for a key.
+ * One caller, from its request until it leaves the {@link CallerQueues}: the local half
+ * of the {@linkplain io.github.redlock.quorum.queue cohort lock}. Its wait in these
+ * queues ends in one of three ways:
+ * <ul>
+ * <li>The holder ahead of it passes the lock on ({@link #passOnOrRelease}).
+ * <li>It becomes the first without the lock. Its {@link Contender}, the global half, then
+ * asks the masters. Only the first caller asks, so a process has one ticket for a key.
+ * <li>It is cancelled, or its wait time elapses. In the second case, it reports what the
+ * first caller has learned from the masters. While it awaits that, it may still get its
+ * turn.
+ * </ul>
  */
-final class Acquisition implements CallerQueues.Caller {
+final class Acquisition implements Contender.Caller {
 
 	private final AcquisitionContext context;
 
@@ -62,32 +61,22 @@ final class Acquisition implements CallerQueues.Caller {
 
 	private final QuorumObserver.Acquiring observation;
 
-	private final RetrySchedule retries;
+	private final Contender contender;
 
 	private final CompletableFuture<HeldLease> result = new CompletableFuture<>();
 
 	/**
-	 * Completes once this caller knows why it must wait, or stops waiting. A caller
-	 * without time left is about to stop, so those behind it await that.
+	 * Lets the callers that have timed out behind this one give up. It completes once
+	 * this caller knows why it must wait, or stops waiting. Extra rounds do not complete
+	 * it, since this caller may be about to leave a free key to the next one.
 	 */
 	private final CompletableFuture<@Nullable Void> explained = new CompletableFuture<>();
 
-	/** The timeout of the wait behind other callers. */
+	/** Limits the wait behind other callers, and then that for their explanation. */
 	private Timer.Cancellable queueTimeout = Timer.Cancellable.NONE;
-
-	/** The last round that was due, if it had to wait in the limiter. */
-	private @Nullable WaitingRound waitingRound;
 
 	/** Whether other callers of this process were ahead, so that a batch is likely. */
 	private boolean queuedLocally;
-
-	private @Nullable Round round;
-
-	/** The largest fencing token that the masters have reported. */
-	private long largestToken;
-
-	/** The ticket for the queues of the masters, the same in all rounds, or zero. */
-	private long ticket;
 
 	/** What the callers behind this one report if they time out; none after a win. */
 	private @Nullable Round lossToReport;
@@ -105,8 +94,7 @@ final class Acquisition implements CallerQueues.Caller {
 		this.options = options;
 		this.lease = options.leaseAfter(Duration.ZERO);
 		this.start = this.quorum.clocks().nanoTime();
-		this.retries = new RetrySchedule(this.quorum, context.announcements(), context.random(), keys,
-				() -> orFail(this::awaitLimiter), this::overtakePolls);
+		this.contender = new Contender(this, this.quorum, context.tickets(), context.announcements(), context.random());
 		this.observation = context.observer().acquiring(keys, options);
 		Futures.onCancel(this.result, (failure) -> this.quorum.loop().executeForCaller(() -> fail(failure)));
 	}
@@ -122,7 +110,7 @@ final class Acquisition implements CallerQueues.Caller {
 	}
 
 	@Nullable Round round() {
-		return this.round;
+		return this.contender.lastRound();
 	}
 
 	@Nullable Round lossToReport() {
@@ -131,12 +119,12 @@ final class Acquisition implements CallerQueues.Caller {
 
 	void begin() {
 		if (!this.doneWaiting) {
-			orFail(this::enterQueues);
+			runOrFail(this::enterQueues);
 		}
 	}
 
-	// an unexpected failure must reach the caller, who would otherwise wait forever
-	private void orFail(Runnable step) {
+	@Override
+	public void runOrFail(Runnable step) {
 		try {
 			step.run();
 		}
@@ -145,8 +133,9 @@ final class Acquisition implements CallerQueues.Caller {
 				throw ex;
 			}
 			fail(ex);
-			if (this.round != null) {
-				this.round.release();
+			Round round = round();
+			if (round != null) {
+				round.release();
 			}
 		}
 	}
@@ -154,19 +143,19 @@ final class Acquisition implements CallerQueues.Caller {
 	private void enterQueues() {
 		this.context.callers().enter(this);
 		if (this.context.callers().isFirst(this)) {
-			this.retries.begin();
+			this.contender.begin();
 		}
 		else if (this.options.waitFor().isZero()) {
-			prepareToGiveUp();
+			timedOutBehindOthers();
 		}
 		else {
 			this.queuedLocally = true;
-			this.queueTimeout = this.quorum.loop().scheduleForCaller(this::prepareToGiveUp, timeLeft());
+			this.queueTimeout = this.quorum.loop().scheduleForCaller(this::timedOutBehindOthers, timeLeft());
 		}
 	}
 
 	// the exception should name the holder, which the first caller may not know yet
-	private void prepareToGiveUp() {
+	private void timedOutBehindOthers() {
 		this.queueTimeout = this.context.afterExplanationFor(this.keys, this::giveUpBehindOthers);
 	}
 
@@ -182,101 +171,48 @@ final class Acquisition implements CallerQueues.Caller {
 	 * @return a future that completes once waiting would reveal nothing more
 	 */
 	CompletableFuture<?> requestExplanation() {
-		this.retries.hurryFirstRound();
+		this.contender.hurryFirstRound();
 		return this.explained;
 	}
 
-	// the limiter orders by time: a poll counts from now, or old waiters starve new ones
-	private void awaitLimiter() {
-		boolean poll = this.round != null && this.retries.isPollAfter(this.round);
-		long since = poll ? this.quorum.clocks().nanoTime() : this.start;
-		this.waitingRound = this.quorum.limiter().begin(since, this::beginRound, patience(), this::limiterTimedOut);
+	@Override
+	public boolean expectsBatch() {
+		return this.queuedLocally || successor() != null;
 	}
 
-	private void overtakePolls() {
-		if (this.waitingRound != null) {
-			this.waitingRound.reorder(this.start);
-		}
+	@Override
+	public LockRequest newRequest(long ticket, int tokens) {
+		return new LockRequest(this.keys, this.context.newOwner(), this.lease, ticket, tokens);
 	}
 
-	private void limiterTimedOut() {
-		if (this.round != null && (this.round.isProbablyTaken() || !this.round.verdict().join().isContended())) {
-			giveUp(this.round);
-		}
-		else {
-			// a reservation or a split vote must not make a free lock look busy
-			fail(LockFailures.notAsked(this.keys, elapsed(), this.quorum.limiter().waiting()));
+	@Override
+	public void roundLost(Round lost, boolean hasTimeLeft) {
+		this.lossToReport = lost;
+		if (hasTimeLeft && !this.explained.isDone()) {
+			lost.holderResolved().thenRun(() -> this.explained.complete(null));
 		}
 	}
 
-	private CompletionStage<Verdict> beginRound() {
-		orFail(() -> {
-			this.retries.roundBegins();
-			Round next = nextRound();
-			next.begin().thenAccept((verdict) -> orFail(() -> roundDecided(next, verdict)));
-		});
-		return (this.round != null && !this.doneWaiting) ? this.round.verdict()
-				: CompletableFuture.completedStage(Verdict.ABANDONED);
-	}
-
-	// each round has a new owner, and proposes a token above all that were reported
-	private Round nextRound() {
-		if (this.round != null) {
-			this.largestToken = Math.max(this.largestToken, this.round.replies().max(AcquireReply::token));
-		}
-		int tokens = (this.queuedLocally || this.context.callers().successor(this) != null) ? Grant.MAX_BATCH_SIZE : 1;
-		this.round = Round.above(this.largestToken, this.quorum, newRequest(tokens),
-				this.retries.splitTimeout(patience()));
-		return this.round;
-	}
-
-	private LockRequest newRequest(int tokens) {
-		this.ticket = (this.ticket != 0) ? this.ticket : this.context.tickets().next();
-		return new LockRequest(this.keys, this.context.newOwner(), this.lease, this.ticket, tokens);
-	}
-
-	private void roundDecided(Round decided, Verdict verdict) {
-		this.context.tickets().observe(decided.replies().lastTicket());
-		if (this.doneWaiting) {
-			return;
-		}
-		this.lossToReport = (verdict != Verdict.WON) ? decided : null;
-		Duration timeLeft = timeLeft();
-		if (verdict == Verdict.WON) {
-			this.quorum.acquisitionLogger().succeeded();
-			this.quorum.renewalLogger().succeeded();
-			succeed(Grant.first(decided));
-		}
-		else if (timeLeft.compareTo(Duration.ZERO) > 0) {
-			decided.enoughReplies().thenRun(() -> this.explained.complete(null));
-			this.retries.retry(decided, timeLeft);
-		}
-		else if (verdict == Verdict.SPLIT) {
-			// the queues may resolve it before a slow master replies
-			extraRoundOrGiveUp(decided);
-		}
-		else {
-			decided.enoughReplies().thenRun(() -> orFail(() -> extraRoundOrGiveUp(decided)));
-		}
-	}
-
-	private void extraRoundOrGiveUp(Round lost) {
-		if (!this.doneWaiting && !this.retries.tryExtraRound(lost)) {
-			giveUp(lost);
-		}
-	}
-
-	private void giveUp(Round lost) {
-		RedLockException failure = LockFailures.gaveUp(this.keys, lost, elapsed(), this.retries.rounds(), this.quorum);
+	@Override
+	public void giveUp(Round lost) {
+		RedLockException failure = LockFailures.gaveUp(this.keys, lost, elapsed(), this.contender.rounds(),
+				this.quorum);
 		if (lost.verdict().join().isWithoutQuorum()) {
 			this.quorum.acquisitionLogger().failed("acquisition", String.valueOf(failure.getMessage()));
 		}
 		fail(failure);
 	}
 
-	private void succeed(Grant grant) {
+	@Override
+	public void giveUpOverloaded() {
+		fail(LockFailures.notAsked(this.keys, elapsed(), this.quorum.limiter().waiting()));
+	}
+
+	@Override
+	public void succeed(Grant grant) {
+		this.lossToReport = null;
 		HeldLease held = new HeldLease(this.context, grant, this.options, this);
-		held.begin(this.observation.acquired(held, this.retries.rounds()));
+		held.begin(this.observation.acquired(held, this.contender.rounds()));
 		this.succeeded = true;
 		if (!this.result.complete(held)) {
 			held.discard();
@@ -294,9 +230,8 @@ final class Acquisition implements CallerQueues.Caller {
 		}
 		try {
 			stopWaiting();
-			if (this.ticket != 0) {
-				vacatePlace();
-			}
+			Acquisition successor = successor();
+			this.contender.vacatePlace((successor != null) ? successor.contender : null);
 		}
 		finally {
 			reportFailure(failure);
@@ -304,34 +239,16 @@ final class Acquisition implements CallerQueues.Caller {
 		}
 	}
 
-	private void vacatePlace() {
-		Acquisition successor = this.context.callers().successor(this);
-		// with several keys, one caller after the other could block the free ones forever
-		if (successor == null || this.keys.size() > 1) {
-			LockRequest request = newRequest(1);
-			this.quorum.masters().forEach((master) -> master.leaveQueues(request));
-		}
-		else {
-			successor.ticket = this.ticket;
-		}
-	}
-
 	void reportFailure(Throwable failure) {
-		this.observation.failed(failure, this.retries.rounds());
+		this.observation.failed(failure, this.contender.rounds());
 		this.result.completeExceptionally(failure);
 	}
 
 	private void stopWaiting() {
 		this.doneWaiting = true;
 		this.explained.complete(null);
-		this.retries.end();
 		this.queueTimeout.cancel();
-		if (this.waitingRound != null) {
-			this.waitingRound.cancel();
-		}
-		if (this.round != null) {
-			this.round.abandonIfUndecided();
-		}
+		this.contender.stop();
 	}
 
 	/**
@@ -344,7 +261,7 @@ final class Acquisition implements CallerQueues.Caller {
 				next.lossToReport = this.lossToReport;
 			}
 			next.queueTimeout.cancel();
-			next.orFail(next.retries::begin);
+			next.runOrFail(next.contender::begin);
 		}
 	}
 
@@ -354,7 +271,7 @@ final class Acquisition implements CallerQueues.Caller {
 	 * @return a future that completes once the lock is passed on or released
 	 */
 	CompletableFuture<Void> passOnOrRelease(Grant grant, Supplier<CompletableFuture<Void>> release) {
-		Acquisition successor = this.context.callers().successor(this);
+		Acquisition successor = successor();
 		if (successor != null) {
 			// it has the same keys, so no other caller becomes the first
 			this.context.callers().leave(this);
@@ -367,7 +284,7 @@ final class Acquisition implements CallerQueues.Caller {
 
 	private CompletableFuture<Void> continueBatchOrRejoin(Grant previous, Supplier<CompletableFuture<Void>> release) {
 		this.queueTimeout.cancel();
-		orFail(() -> previous.next(this.lease, this.options.atLeast(), this.quorum.clocks().now())
+		runOrFail(() -> previous.next(this.lease, this.options.atLeast(), this.quorum.clocks().now())
 			.ifPresent(this::succeed));
 		if (this.succeeded) {
 			return Futures.done();
@@ -375,7 +292,7 @@ final class Acquisition implements CallerQueues.Caller {
 		CompletableFuture<Void> released = release.get();
 		if (!this.doneWaiting) {
 			// in the same task as the release, so that both can share a message
-			orFail(() -> this.retries.beginAfter(released, newRequest(1), timeLeft()));
+			runOrFail(() -> this.contender.beginAfter(released));
 		}
 		return released;
 	}
@@ -384,13 +301,18 @@ final class Acquisition implements CallerQueues.Caller {
 		return this.doneWaiting ? null : LockWaiter.of(this.options.name(), this.keys, elapsed(), this.context);
 	}
 
-	private Duration timeLeft() {
-		return this.options.waitFor().minus(elapsed());
+	private @Nullable Acquisition successor() {
+		return this.context.callers().successor(this);
 	}
 
-	// even a caller without time left allows each step one call timeout
-	private Duration patience() {
-		return Durations.max(timeLeft(), this.quorum.callTimeout());
+	@Override
+	public long startNanos() {
+		return this.start;
+	}
+
+	@Override
+	public Duration timeLeft() {
+		return this.options.waitFor().minus(elapsed());
 	}
 
 	private Duration elapsed() {

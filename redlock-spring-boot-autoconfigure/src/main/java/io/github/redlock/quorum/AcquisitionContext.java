@@ -132,7 +132,7 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 			return Futures.done();
 		}
 		Round lost = lostRoundOn(keys).orElse(null);
-		return (lost != null) ? lost.enoughReplies() : CompletableFuture
+		return (lost != null) ? lost.holderResolved() : CompletableFuture
 			.anyOf(firstCallers(keys).map(Acquisition::requestExplanation).toArray(CompletableFuture[]::new));
 	}
 

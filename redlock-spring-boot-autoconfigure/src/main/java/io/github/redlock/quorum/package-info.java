@@ -20,14 +20,12 @@
  * engine also runs in simulated time.
  *
  * <pre>{@code
- * caller --> QuorumLocks --> Acquisition ---> Round -------> Master -------> LockNode
- *                            asks until       asks all       health of       one atomic
- *                            granted or       masters at     one server,     script on
- *                            timed out        once           flow control    the server
- *                             |        |
- *                  CallerQueues        HeldLease --> LeaseKeeper
- *                  the callers in
- *                  this process
+ * QuorumLocks --> Acquisition ---> Contender ---> Round -----> Master -----> LockNode
+ * receives        waits behind     asks until     asks all     health of     one atomic
+ * the call        the callers of   granted or     masters at   one server,   script on
+ *                 this process     timed out      once         flow control  the server
+ *                      |
+ *                 HeldLease --> LeaseKeeper
  * }</pre>
  *
  * <h2>The path of one call</h2>
@@ -38,13 +36,13 @@
  * does not.
  * <li>An {@code Acquisition} waits in the queue of its keys until it is first in this
  * process ({@link io.github.redlock.quorum.queue}).
- * <li>It begins a {@link io.github.redlock.quorum.round.Round}: all masters are asked at
- * the same time, and a majority decides. Under load, the round first waits for a
- * {@link io.github.redlock.quorum.round.RoundLimiter}, and its requests wait in the
- * channel of each {@link io.github.redlock.quorum.master.Master}. If the lock is held
- * elsewhere, the masters put this process into their queues. The next round begins when a
- * majority announces that the lock is free and this process is the first, or after a
- * second at the latest ({@link io.github.redlock.quorum.queue.RetrySchedule}).
+ * <li>Its {@code Contender} begins a {@link io.github.redlock.quorum.round.Round}: all
+ * masters are asked at the same time, and a majority decides. Under load, the round first
+ * waits for a {@link io.github.redlock.quorum.round.RoundLimiter}, and its requests wait
+ * in the channel of each {@link io.github.redlock.quorum.master.Master}. If the lock is
+ * held elsewhere, the masters put this process into their queues. The next round begins
+ * when a majority announces that the lock is free and this process is the first, or after
+ * a second at the latest ({@code RetrySchedule}).
  * <li>A won round becomes a {@code HeldLease}. Its {@code LeaseKeeper} extends the lock
  * on all masters every third of the lease. At the end, it releases the lock or passes it
  * to the next caller in this process.

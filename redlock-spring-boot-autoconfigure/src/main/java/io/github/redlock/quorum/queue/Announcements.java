@@ -31,7 +31,7 @@ import io.github.redlock.quorum.time.Timer;
 /**
  * Notifies the {@link RetrySchedule} that asks for a key when a master announces that the
  * key is free. One subscription serves all keys of this process. Only keys with a foreign
- * holder, which announces nothing, need subscriptions of their own.
+ * holder, whose release bypasses the queue, need subscriptions of their own.
  */
 public final class Announcements {
 

@@ -34,8 +34,8 @@ import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules the rounds of an acquisition, one at a time. Between two of them, it waits in
- * one of two ways:
+ * Schedules the rounds of a {@link Contender}, one at a time. Between two of them, it
+ * waits in one of two ways:
  * <ul>
  * <li>After a refusal, even in a split vote, it <i>awaits its turn</i> until a deadline.
  * That is a second after the last round began, and replies and announcements can only
@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * back-off if masters have failed, or a gap for a foreign holder.
  * </ul>
  */
-public final class RetrySchedule {
+final class RetrySchedule {
 
 	/**
 	 * The longest wait, since announcements can be lost. The masters rely on it: they
@@ -107,7 +107,7 @@ public final class RetrySchedule {
 	 * {@link #end()}
 	 * @param onMayBeFree runs whenever the lock may have become free
 	 */
-	public RetrySchedule(Quorum quorum, Announcements announcements, RandomGenerator random, List<String> keys,
+	RetrySchedule(Quorum quorum, Announcements announcements, RandomGenerator random, List<String> keys,
 			Runnable onRoundDue, Runnable onMayBeFree) {
 		this.quorum = quorum;
 		this.announcements = announcements;
@@ -120,7 +120,7 @@ public final class RetrySchedule {
 	/**
 	 * Request the first round now.
 	 */
-	public void begin() {
+	void begin() {
 		this.announcements.register(this.keys, this);
 		roundIsDue();
 	}
@@ -134,7 +134,7 @@ public final class RetrySchedule {
 	 * @param release completes when the masters have confirmed the release
 	 * @param longest the maximum wait before the round
 	 */
-	public void beginAfter(CompletableFuture<?> release, LockRequest request, Duration longest) {
+	void beginAfter(CompletableFuture<?> release, LockRequest request, Duration longest) {
 		this.announcements.register(this.keys, this);
 		setDeadline(POLL_INTERVAL);
 		this.quorum.masters().forEach((master) -> master.joinQueues(request, (ahead) -> joined(master, ahead)));
@@ -163,7 +163,7 @@ public final class RetrySchedule {
 	 * awaits the confirmation. Otherwise, release and request could share a message, and
 	 * foreign holders would never find the lock free in between.
 	 */
-	public void hurryFirstRound() {
+	void hurryFirstRound() {
 		if (this.precedingRelease != null) {
 			this.precedingRelease.thenRun(() -> {
 				// a round that has begun meanwhile must not be repeated at once
@@ -177,7 +177,7 @@ public final class RetrySchedule {
 	/**
 	 * Forget the announcements so far: the masters are about to be asked.
 	 */
-	public void roundBegins() {
+	void roundBegins() {
 		this.rounds++;
 		this.precedingRelease = null;
 		this.ready.clear();
@@ -189,7 +189,7 @@ public final class RetrySchedule {
 	 * Schedule the next round after one that was lost.
 	 * @param longest the maximum wait before it
 	 */
-	public void retry(Round lost, Duration longest) {
+	void retry(Round lost, Duration longest) {
 		Verdict verdict = lost.verdict().join();
 		Replies replies = lost.replies();
 		this.splits = (verdict == Verdict.SPLIT) ? this.splits + 1 : 0;
@@ -209,7 +209,7 @@ public final class RetrySchedule {
 	 * Schedule a round although the wait time has elapsed, if {@link ExtraRounds} allows.
 	 * @return whether the caller continues
 	 */
-	public boolean tryExtraRound(Round lost) {
+	boolean tryExtraRound(Round lost) {
 		if (this.extraRounds == null) {
 			this.extraRounds = new ExtraRounds(this.quorum);
 		}
@@ -227,7 +227,7 @@ public final class RetrySchedule {
 	 * round, since it may be the last one.
 	 * @param longest the maximum
 	 */
-	public Duration splitTimeout(Duration longest) {
+	Duration splitTimeout(Duration longest) {
 		if (this.splits > 0 || this.extraRounds != null) {
 			return longest;
 		}
@@ -238,7 +238,7 @@ public final class RetrySchedule {
 	/**
 	 * Return how many rounds have begun.
 	 */
-	public int rounds() {
+	int rounds() {
 		return this.rounds;
 	}
 
@@ -328,14 +328,14 @@ public final class RetrySchedule {
 	 * Return whether the next round is a <i>poll</i>, which is unlikely to succeed: the
 	 * last one found the lock taken, and nothing was announced since.
 	 */
-	public boolean isPollAfter(Round lost) {
+	boolean isPollAfter(Round lost) {
 		return !this.mayBeFree && lost.isProbablyTaken();
 	}
 
 	/**
 	 * Begin no further round.
 	 */
-	public void end() {
+	void end() {
 		this.announcements.unregister(this.keys, this);
 		this.awaitingTurn = false;
 		this.timer.cancel();

@@ -44,12 +44,12 @@ public final class Tickets {
 	 * @return the wall clock in microseconds, or the successor of the largest known
 	 * ticket if that is greater
 	 */
-	public long next() {
+	long next() {
 		this.largest = Math.max(this.largest + 1, Math.min(this.clocks.wallMicros(), LATEST_TIME));
 		return this.largest;
 	}
 
-	public void observe(long ticket) {
+	void observe(long ticket) {
 		this.largest = Math.max(this.largest, ticket);
 	}
 

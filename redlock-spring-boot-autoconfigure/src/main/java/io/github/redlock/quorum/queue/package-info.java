@@ -15,23 +15,25 @@
  */
 
 /**
- * Fair queueing for contended locks: callers queue in their process, and processes queue
- * on the masters. A contended lock takes this path:
+ * Fair queueing for contended locks. As in a cohort lock (Dice, Marathe and Shavit,
+ * 2012), callers queue in their process, and processes queue on the masters. A contended
+ * lock takes this path:
  * <ol>
  * <li>{@link io.github.redlock.quorum.queue.CallerQueues}: callers wait <b>in order</b>;
  * only the first one asks the masters, and it stays first while it holds the lock.
- * <li>It asks with a <b>ticket</b> ({@link io.github.redlock.quorum.queue.Tickets}). A
- * master that refuses puts the process into the <b>queue</b> of each key, and keeps it
- * there until ten seconds after its last request.
+ * <li>Its {@link io.github.redlock.quorum.queue.Contender} asks with a <b>ticket</b>
+ * ({@link io.github.redlock.quorum.queue.Tickets}). A master that refuses puts the
+ * process into the <b>queue</b> of each key, and keeps it there until ten seconds after
+ * its last request.
  * <li>The refusals name the <b>holder</b>. It is reported if a majority names it. The
- * lock is busy if that owner's masters and those that have not voted are a majority.
+ * lock also counts as busy if the masters that have not voted could complete that
+ * majority.
  * <li>When the lock is released, the masters <b>announce</b> that to the first eight
  * processes in the queue, with their position. Each process has one channel for this
  * ({@link io.github.redlock.quorum.queue.Announcements}).
- * <li>{@link io.github.redlock.quorum.queue.RetrySchedule} begins the next round once a
- * majority is <b>ready</b>: each has announced that this process is next, or has granted
- * the last round. A new subscription counts, too, since an announcement may have been
- * missed.
+ * <li>{@code RetrySchedule} begins the next round once a majority is <b>ready</b>: each
+ * has announced that this process is next, or has granted the last round. A new
+ * subscription counts, too, since an announcement may have been missed.
  * <li>Otherwise, the process asks when the lease expires, and after a second at the
  * latest. If only a minority is ready, or others are ahead, an announcement limits the
  * wait to one node timeout, plus one for each process ahead. A round that follows a
@@ -39,8 +41,9 @@
  * behind other rounds.
  * <li>If another process asks for the free lock, it is <b>reserved</b> for the first one,
  * which may have crashed. The master summons it with another announcement. If the
- * reservation expires, that one is <b>evicted</b> from the queue until it asks again. Any
- * others that are ahead must then answer at the same time.
+ * reservation expires, that one is <b>evicted</b> from the queue until it asks again.
+ * Several may have crashed, so the master then summons the others ahead of the asking
+ * process together.
  * <li>If the winner has waited behind a caller of its process, or one waits behind it,
  * the round allocates a <b>token range</b>. The lock then passes on to the successor, the
  * next caller for the same keys, with the next token. At the end of this <b>batch</b>
@@ -59,9 +62,9 @@
  * <li>A caller that gives up <b>leaves</b> the queues, or passes its place on to the next
  * caller for the same key. A caller that times out behind another one reports the last
  * lost round of that one, and waits for up to one call timeout for its replies.
- * <li>A caller whose wait time has elapsed gets <b>extra rounds</b> until a majority
- * names the same holder: enough to resolve a split vote, and to evict crashed processes.
- * Otherwise, all contenders could fail on a free lock.
+ * <li>A caller whose wait time has elapsed gets <b>extra rounds</b> unless a majority
+ * names the same holder. Their limit suffices to resolve a split vote, and to evict
+ * crashed processes. Otherwise, all contenders could fail on a free lock.
  * <li>A <b>foreign holder</b>, such as Redisson, ignores the queue. A caller that waits
  * for one listens to all releases. Its process then pauses after each batch.
  * </ul>

@@ -295,9 +295,10 @@ public final class Round {
 	}
 
 	/**
-	 * Return a future that completes once no missing reply is likely to name a holder.
+	 * Return a future that completes once {@link #holder()} is unlikely to change. If the
+	 * lock may be held, but no majority names the holder yet, that takes all replies.
 	 */
-	public CompletableFuture<?> enoughReplies() {
+	public CompletableFuture<?> holderResolved() {
 		boolean mayBeHeld = this.verdict.join() == Verdict.BUSY || this.verdict.join() == Verdict.SPLIT;
 		return (mayBeHeld && holder() == null) ? this.allReplies : Futures.done();
 	}

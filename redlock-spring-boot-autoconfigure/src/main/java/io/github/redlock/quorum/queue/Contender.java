@@ -1,0 +1,258 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.quorum.queue;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.random.RandomGenerator;
+
+import io.github.redlock.quorum.master.AcquireReply;
+import io.github.redlock.quorum.master.LockRequest;
+import io.github.redlock.quorum.round.Grant;
+import io.github.redlock.quorum.round.Quorum;
+import io.github.redlock.quorum.round.Round;
+import io.github.redlock.quorum.round.RoundLimiter.WaitingRound;
+import io.github.redlock.quorum.round.Verdict;
+import io.github.redlock.quorum.time.Durations;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Competes with other processes for a lock, on behalf of the first caller in this one. It
+ * runs round after round with the same ticket, until one is won or the caller gives up.
+ * Confined to the event loop.
+ *
+ * <pre>{@code
+ * begin --> RetrySchedule --> awaitLimiter --> beginRound --> roundDecided --> succeed
+ *                ^                                               |     |
+ *                +------- time is left, or an extra round -------+     +-----> giveUp
+ * }</pre>
+ */
+public final class Contender {
+
+	private final Caller caller;
+
+	private final Quorum quorum;
+
+	private final Tickets tickets;
+
+	private final RetrySchedule retries;
+
+	/** The place in the queues of the masters, or zero before the first request. */
+	private long ticket;
+
+	/** The last round that was due, if it had to wait in the limiter. */
+	private @Nullable WaitingRound waitingRound;
+
+	private @Nullable Round round;
+
+	/** The largest fencing token that the masters have reported. */
+	private long largestToken;
+
+	private boolean stopped;
+
+	public Contender(Caller caller, Quorum quorum, Tickets tickets, Announcements announcements,
+			RandomGenerator random) {
+		this.caller = caller;
+		this.quorum = quorum;
+		this.tickets = tickets;
+		this.retries = new RetrySchedule(quorum, announcements, random, caller.keys(),
+				() -> caller.runOrFail(this::awaitLimiter), this::overtakePolls);
+	}
+
+	/**
+	 * Request the first round now.
+	 */
+	public void begin() {
+		this.retries.begin();
+	}
+
+	/**
+	 * Join the queues of the masters at the end of a batch, and wait for the next turn.
+	 * @param release completes when the masters have confirmed the release of the lock
+	 */
+	public void beginAfter(CompletableFuture<?> release) {
+		this.retries.beginAfter(release, newRequest(1), this.caller.timeLeft());
+	}
+
+	/**
+	 * Cut short the wait that {@link #beginAfter} has begun, to learn who holds the lock.
+	 */
+	public void hurryFirstRound() {
+		this.retries.hurryFirstRound();
+	}
+
+	// the limiter orders by time: a poll counts from now, or old waiters starve new ones
+	private void awaitLimiter() {
+		boolean poll = this.round != null && this.retries.isPollAfter(this.round);
+		long since = poll ? this.quorum.clocks().nanoTime() : this.caller.startNanos();
+		this.waitingRound = this.quorum.limiter().begin(since, this::beginRound, stepTimeout(), this::limiterTimedOut);
+	}
+
+	private void overtakePolls() {
+		if (this.waitingRound != null) {
+			this.waitingRound.reorder(this.caller.startNanos());
+		}
+	}
+
+	private void limiterTimedOut() {
+		if (this.round != null && showsHolderOrFault(this.round)) {
+			this.caller.giveUp(this.round);
+		}
+		else {
+			// a reservation or a split vote must not make a free lock look busy
+			this.caller.giveUpOverloaded();
+		}
+	}
+
+	private static boolean showsHolderOrFault(Round lost) {
+		return lost.isProbablyTaken() || !lost.verdict().join().isContended();
+	}
+
+	private CompletionStage<Verdict> beginRound() {
+		this.caller.runOrFail(() -> {
+			this.retries.roundBegins();
+			Round next = newRound();
+			this.round = next;
+			next.begin().thenAccept((verdict) -> this.caller.runOrFail(() -> roundDecided(next, verdict)));
+		});
+		// if the step has thrown, the caller has stopped this contender
+		return (this.round != null && !this.stopped) ? this.round.verdict()
+				: CompletableFuture.completedStage(Verdict.ABANDONED);
+	}
+
+	private Round newRound() {
+		if (this.round != null) {
+			this.largestToken = Math.max(this.largestToken, this.round.replies().max(AcquireReply::token));
+		}
+		LockRequest request = newRequest(this.caller.expectsBatch() ? Grant.MAX_BATCH_SIZE : 1);
+		return Round.above(this.largestToken, this.quorum, request, this.retries.splitTimeout(stepTimeout()));
+	}
+
+	private LockRequest newRequest(int tokens) {
+		this.ticket = (this.ticket != 0) ? this.ticket : this.tickets.next();
+		return this.caller.newRequest(this.ticket, tokens);
+	}
+
+	// even a caller without time left allows each step one call timeout
+	private Duration stepTimeout() {
+		return Durations.max(this.caller.timeLeft(), this.quorum.callTimeout());
+	}
+
+	private void roundDecided(Round decided, Verdict verdict) {
+		this.tickets.observe(decided.replies().lastTicket());
+		if (this.stopped) {
+			return;
+		}
+		if (verdict == Verdict.WON) {
+			this.quorum.acquisitionLogger().succeeded();
+			this.quorum.renewalLogger().succeeded();
+			this.caller.succeed(Grant.first(decided));
+			return;
+		}
+		Duration timeLeft = this.caller.timeLeft();
+		boolean hasTimeLeft = timeLeft.compareTo(Duration.ZERO) > 0;
+		this.caller.roundLost(decided, hasTimeLeft);
+		if (hasTimeLeft) {
+			this.retries.retry(decided, timeLeft);
+		}
+		else if (verdict == Verdict.BUSY) {
+			// a missing reply may confirm the holder, which makes extra rounds pointless
+			decided.holderResolved().thenRun(() -> this.caller.runOrFail(() -> extraRoundOrGiveUp(decided)));
+		}
+		else {
+			// the queues may resolve a split vote before a slow master replies
+			extraRoundOrGiveUp(decided);
+		}
+	}
+
+	private void extraRoundOrGiveUp(Round lost) {
+		if (!this.stopped && !this.retries.tryExtraRound(lost)) {
+			this.caller.giveUp(lost);
+		}
+	}
+
+	/**
+	 * Begin no further round, and abandon one that is undecided.
+	 */
+	public void stop() {
+		this.stopped = true;
+		this.retries.end();
+		if (this.waitingRound != null) {
+			this.waitingRound.cancel();
+		}
+		if (this.round != null) {
+			this.round.abandonIfUndecided();
+		}
+	}
+
+	/**
+	 * Leave the queues of the masters, or pass the place in them on.
+	 * @param successor that of the next caller for the same keys, or {@code null}
+	 */
+	public void vacatePlace(@Nullable Contender successor) {
+		// with several keys, one caller after the other could block the free ones forever
+		if (successor != null && this.caller.keys().size() == 1) {
+			successor.ticket = this.ticket;
+		}
+		else if (this.ticket != 0) {
+			LockRequest request = newRequest(1);
+			this.quorum.masters().forEach((master) -> master.leaveQueues(request));
+		}
+	}
+
+	public @Nullable Round lastRound() {
+		return this.round;
+	}
+
+	public int rounds() {
+		return this.retries.rounds();
+	}
+
+	/**
+	 * Wants the lock. It stops its contender when it succeeds, gives up or fails.
+	 */
+	public interface Caller extends CallerQueues.Caller {
+
+		/** Return when the wait began, by the monotonic clock. */
+		long startNanos();
+
+		/** Return the rest of the wait time, which is negative after its end. */
+		Duration timeLeft();
+
+		/** Return whether the lock is likely to be passed on within this process. */
+		boolean expectsBatch();
+
+		/** Create a request with a new owner, for a number of fencing tokens. */
+		LockRequest newRequest(long ticket, int tokens);
+
+		/** Run a step, and fail if it throws, since no further step would follow. */
+		void runOrFail(Runnable step);
+
+		/** Record a lost round, and whether any wait time is left after it. */
+		void roundLost(Round lost, boolean hasTimeLeft);
+
+		void succeed(Grant grant);
+
+		void giveUp(Round lost);
+
+		/** Give up because the limiter has not admitted a round in time. */
+		void giveUpOverloaded();
+
+	}
+
+}
