@@ -76,15 +76,23 @@ final class Hold {
 	 * @param other how long to hold the lock from now on, or {@code null} for as long as
 	 * the last time
 	 * @throws RedLockException if the lock was not renewed
+	 * @throws IllegalArgumentException if the time is too short, which changes nothing
 	 */
 	void renew(@Nullable Duration other) {
-		Duration next = (other != null) ? other : this.ttl;
+		Duration previous = this.ttl;
+		Duration next = (other != null) ? other : previous;
+		if (next == null) {
+			this.lease.renew();
+			return;
+		}
+		// the lease keeps its new limit even if the masters do not confirm the renewal
 		this.ttl = next;
-		if (next != null) {
+		try {
 			this.lease.holdBetween(Duration.ZERO, next);
 		}
-		else {
-			this.lease.renew();
+		catch (IllegalArgumentException ex) {
+			this.ttl = previous;
+			throw ex;
 		}
 	}
 

@@ -139,6 +139,7 @@ public final class RedLockRegistry implements ExpirableLockRegistry, RenewableLo
 	 * @param lockKey the key of the lock
 	 * @param ttl how long the lock is held from now on unless it is renewed again
 	 * @throws IllegalStateException if no thread holds the lock
+	 * @throws IllegalArgumentException if {@code ttl} is 2 ms or less
 	 */
 	public void renewLock(Object lockKey, Duration ttl) {
 		obtain(lockKey).renew(ttl);

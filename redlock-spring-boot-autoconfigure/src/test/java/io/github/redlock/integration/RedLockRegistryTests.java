@@ -49,6 +49,7 @@ import org.springframework.integration.support.locks.DistributedLock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
@@ -119,6 +120,19 @@ class RedLockRegistryTests {
 		lock.unlock();
 		assertThat(this.other.obtain("7").tryLock(5, TimeUnit.SECONDS)).isTrue();
 		this.other.obtain("7").unlock();
+	}
+
+	@Test
+	void rejectedDurationDoesNotAffectTheHeldLock() {
+		RegistryLock lock = this.registry.obtain("7");
+		lock.lock();
+		assertThatIllegalArgumentException().isThrownBy(() -> this.registry.renewLock("7", Duration.ofMillis(1)));
+		assertThatIllegalArgumentException().isThrownBy(() -> lock.lock(Duration.ZERO));
+		this.registry.renewLock("7");
+		assertThat(lock.tryLock()).isTrue();
+		lock.unlock();
+		lock.unlock();
+		assertThatIllegalStateException().isThrownBy(lock::unlock).withMessageContaining("does not hold");
 	}
 
 	@Test
