@@ -77,12 +77,13 @@ public final class RedissonRedLocks {
 	 * {@code redlock.key-prefix}
 	 * @return the lock
 	 * @throws IllegalArgumentException if the name is empty, too long, or contains
-	 * control characters
+	 * control characters or the result of {@link Object#toString()}
 	 */
 	@SuppressWarnings("deprecation")
 	public RedissonRedLock get(String name) {
 		Assert.hasText(name, "'name' must not be empty: name what to lock");
-		return new QuorumRedissonRedLock(KeyRules.check(name), this.client, this.locks, this.leases);
+		KeyRules.checkIdentity(KeyRules.check(name));
+		return new QuorumRedissonRedLock(name, this.client, this.locks, this.leases);
 	}
 
 }

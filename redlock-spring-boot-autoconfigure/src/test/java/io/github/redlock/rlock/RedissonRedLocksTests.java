@@ -225,6 +225,12 @@ class RedissonRedLocksTests {
 	}
 
 	@Test
+	void rejectsANameThatContainsTheIdentityOfAnObject() {
+		assertThatIllegalArgumentException().isThrownBy(() -> this.locks.get("order:java.lang.Object@5e9f23b4"))
+			.withMessageContaining("identity of an object");
+	}
+
+	@Test
 	void rejectsInvalidTimes() {
 		RLock lock = lock();
 		assertThatIllegalArgumentException().isThrownBy(() -> lock.lock(41, TimeUnit.SECONDS))
