@@ -212,7 +212,7 @@ class ConsoleState {
 					? Math.max(0, this.lock.remaining().toMillis() - TimeUnit.NANOSECONDS.toMillis(now - this.at))
 					: null;
 			return new Lock(this.lock.key(), this.lock.instance(), remaining, this.lock.token(), this.lock.waiting(),
-					!this.lock.isForeign());
+					!this.lock.isForeign() && this.lock.token() != 0);
 		}
 
 	}

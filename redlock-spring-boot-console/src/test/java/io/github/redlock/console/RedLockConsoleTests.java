@@ -165,6 +165,18 @@ class RedLockConsoleTests {
 	}
 
 	@Test
+	void showsNoAgeForALockThatHasOutlivedItsToken() throws Exception {
+		try (RedisMasters shared = RedisMasters.start(1)) {
+			start(EXPOSED, "redlock.nodes=" + shared.nodes(), "redlock.node-timeout=1s");
+			create(shared.get(0), "HSET lock:weekly " + "a".repeat(32) + " \"518400000 reports\"");
+			String state = get("actuator/redlockconsole/state").body();
+			assertThat(JsonPath.<String>read(state, "$.locks[0].instance")).isEqualTo("reports");
+			assertThat(JsonPath.<Boolean>read(state, "$.locks[0].dated")).isFalse();
+			this.context.close();
+		}
+	}
+
+	@Test
 	void queriesTheMastersAtMostEveryTwoSeconds() throws Exception {
 		start(EXPOSED, "redlock.node-timeout=1s");
 		ConsoleState state = newState();
