@@ -55,7 +55,7 @@ class AccessControlTests {
 
 	@Test
 	void documentedRuleGrantsExactlyTheRequiredPermissions() throws Exception {
-		String rule = rule();
+		String rule = rule("redlock");
 		// Redisson tries to write 'test1' or 'test2' on a new connection, but does not
 		// need it
 		try (RedisMasters masters = RedisMasters.start(3, rule.replace(" ~lock:*", " ~lock:* ~test1 ~test2"));
@@ -106,12 +106,16 @@ class AccessControlTests {
 	@Test
 	void documentedRuleForSentinelGroupsAndReplicatedEndpointsSuffices() throws IOException {
 		String[] command = ruleFor("`replicated: true`").replaceFirst("user", "ACL SETUSER").split(" ");
+		String[] forSentinels = rule("discovery").replaceFirst("user", "ACL SETUSER").split(" ");
 		try (RedisGroup group = new RedisGroup(1)) {
 			MasterProbe.of(group.server(0)).command(command);
 			MasterProbe.of(group.server(1)).command(command);
+			group.sentinels().forEach((sentinel) -> sentinel.command(forSentinels));
 			handOver("redlock.nodes[0].sentinel.master=" + RedisGroup.NAME,
+					"redlock.nodes[0].sentinel.username=discovery", "redlock.nodes[0].sentinel.password=" + PASSWORD,
 					"redlock.nodes[0].sentinel.nodes=" + group.sentinelNodes(), "redlock.recovery.quarantine=300ms",
 					"redlock.node-timeout=1s");
+			assertThat(group.sentinels()).map(MasterProbe::denials).containsOnly("*0");
 			handOver("redlock.nodes[0].address=" + group.server(0).address(), "redlock.nodes[0].replicated=true",
 					"redlock.node-timeout=1s");
 		}
@@ -139,17 +143,18 @@ class AccessControlTests {
 				.allMatch((master) -> master.condition() == Condition.UP));
 	}
 
-	private static String rule() throws IOException {
+	private static String rule(String user) throws IOException {
 		List<String> rules = Files.readAllLines(DOCUMENT)
 			.stream()
-			.filter((line) -> line.startsWith("user redlock on "))
+			.filter((line) -> line.startsWith("user " + user + " on "))
 			.toList();
 		assertThat(rules).hasSize(1);
 		return rules.get(0).replace(">PASSWORD", ">" + PASSWORD);
 	}
 
 	private static String ruleFor(String topology) throws IOException {
-		return rule() + " " + Files.readString(DOCUMENT).replaceAll("(?s).*" + topology + ": add `([^`]+)`.*", "$1");
+		return rule("redlock") + " "
+				+ Files.readString(DOCUMENT).replaceAll("(?s).*" + topology + ": add `([^`]+)`.*", "$1");
 	}
 
 	// up to Redis 6.2, subcommands are counted with their command

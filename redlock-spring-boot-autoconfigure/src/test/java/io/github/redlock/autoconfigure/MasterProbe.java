@@ -16,8 +16,10 @@
 
 package io.github.redlock.autoconfigure;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -25,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.stream.Collectors;
 
 import io.github.redlock.quorum.QuorumLocks;
 import io.github.redlock.test.RedisMaster;
@@ -254,9 +257,11 @@ public final class MasterProbe {
 	 */
 	String denials() {
 		try (Socket socket = connect()) {
-			socket.getOutputStream().write("ACL LOG\r\nQUIT\r\n".getBytes(StandardCharsets.UTF_8));
-			String replies = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-			return replies.substring(0, replies.lastIndexOf("+OK")).strip();
+			// the second reply marks the end of the first one
+			socket.getOutputStream().write("ACL LOG\r\nPING\r\n".getBytes(StandardCharsets.UTF_8));
+			return new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8)).lines()
+				.takeWhile((line) -> !line.equals("+PONG"))
+				.collect(Collectors.joining(" "));
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);

@@ -217,7 +217,11 @@ final class RedisGroup implements AutoCloseable {
 	 * @param password the password
 	 */
 	void protectSentinels(String password) {
-		this.ports.forEach((port) -> MasterProbe.at(port).command("ACL", "SETUSER", "default", ">" + password));
+		sentinels().forEach((sentinel) -> sentinel.command("ACL", "SETUSER", "default", ">" + password));
+	}
+
+	List<MasterProbe> sentinels() {
+		return this.ports.stream().map(MasterProbe::at).toList();
 	}
 
 	/**
