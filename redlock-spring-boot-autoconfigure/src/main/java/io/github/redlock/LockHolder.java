@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * The holder of a lock, according to a majority of the masters.
  *
  * @param key the key, without the prefix of the property {@code redlock.key-prefix}
- * @param instance the name of the holder's instance, or {@code null} if it is unknown
+ * @param instance the name of the holder's instance, a description of a plain Redisson
+ * client, or {@code null} if it is unknown
  * @param since when the lock was acquired, by the clocks of the masters, or {@code null}
  * if that is unknown, as for plain Redisson; threads of one instance may have passed it
  * on since then; if masters have lost the lock meanwhile, the time may be too late
@@ -34,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  * @param token the largest fencing token that the masters have allocated for the key, or
  * zero if they have none; the holder's own token may be smaller, so never fence with this
  * one
- * @param waiting the number of instances that wait for the lock
+ * @param waiting the number of instances that wait for the lock; one that has crashed may
+ * count for another 20 seconds
  * @since 0.1.0
  */
 public record LockHolder(String key, @Nullable String instance, @Nullable Instant since, @Nullable Duration remaining,

@@ -59,8 +59,8 @@ public sealed interface RedLockEvent {
 	 * A lock was still held or reserved elsewhere after the maximum wait time.
 	 *
 	 * @param keys the keys of the lock
-	 * @param holder the name of the instance that holds the lock, or {@code null} if it
-	 * is unknown
+	 * @param holder the name of the instance that holds the lock, a description of a
+	 * plain Redisson client, or {@code null} if it is unknown
 	 * @param remaining the time until the lease of the holder expires unless it is
 	 * renewed, or {@code null} if it is unknown
 	 * @param othersWaiting how many other instances wait for the lock, or {@code null} if

@@ -36,8 +36,8 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  * {@code lockAtLeastFor} if that is longer. A {@code lockAtMostFor} of several hours is
  * therefore safe.
  * <p>
- * A job is skipped only if another process runs it. If no quorum is available for five
- * seconds, {@link #lock} throws a {@link QuorumUnavailableException}.
+ * A job is skipped only if its lock is held or reserved. If no quorum is available for
+ * five seconds, {@link #lock} throws a {@link QuorumUnavailableException}.
  *
  * @since 0.1.0
  */
