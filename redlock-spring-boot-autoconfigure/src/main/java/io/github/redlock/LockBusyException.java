@@ -61,9 +61,10 @@ public class LockBusyException extends RedLockException {
 
 	/**
 	 * Return the name of the instance that held the lock when the masters were last
-	 * asked, or of this instance if one of its callers holds it.
-	 * @return the property {@code redlock.instance-name} of that instance, or
-	 * {@code null} if it is unknown
+	 * asked, or of this instance if one of its callers holds it. With several keys, this
+	 * is the holder of one of them.
+	 * @return the property {@code redlock.instance-name} of that instance, a description
+	 * of a plain Redisson client, or {@code null} if it is unknown
 	 */
 	public @Nullable String getHolder() {
 		return this.holder;
@@ -71,7 +72,8 @@ public class LockBusyException extends RedLockException {
 
 	/**
 	 * Return how long the lease of the holder had left when it was last seen. The holder
-	 * may renew it, or release it earlier.
+	 * may renew it, or release it earlier. With several keys, another one may be held for
+	 * longer.
 	 * @return the time, or {@code null} if it is unknown or the lock never expires
 	 */
 	public @Nullable Duration getRemaining() {

@@ -89,17 +89,13 @@ public final class LockTable {
 		}
 		long now = this.clock.getAsLong();
 		long stored = token(request.keys());
-		String holder = null;
-		String holderName = null;
-		long end = 0;
+		Held holder = null;
 		int longestQueue = 0;
 		for (String key : request.keys()) {
 			longestQueue = Math.max(longestQueue, waiting(key).size());
 			Held held = held(key);
 			if (held != null && !held.owner.equals(request.owner())) {
-				holder = held.owner;
-				holderName = (held.end > end) ? held.instance : holderName;
-				end = Math.max(end, held.end);
+				holder = held;
 			}
 		}
 		boolean queued = request.ticket() != 0 && (holder != null || longestQueue > 0);
@@ -107,7 +103,8 @@ public final class LockTable {
 				: new Reserved(Duration.ZERO, stored, new QueueState(longestQueue, 0));
 		if (holder != null) {
 			// only the owners of Redisson contain a colon
-			return new Busy(micros(end - now), stored, holder, turn.queue(), holderName, holder.indexOf(':') >= 0);
+			return new Busy(micros(holder.end - now), stored, holder.owner, turn.queue(), holder.instance,
+					holder.owner.indexOf(':') >= 0);
 		}
 		if (!Duration.ZERO.equals(turn.remaining())) {
 			return turn;

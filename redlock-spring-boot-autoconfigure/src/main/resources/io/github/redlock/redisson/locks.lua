@@ -389,7 +389,8 @@ local function occupancy(time)
   -- Returns the reply if they cannot, or else nil, the lease, and the largest ticket in the queues.
   local function contend(first, last, owner, lease, largest_token, ticket)
     local inspection = lease == '0'
-    local holder, remaining, latest = nil, 0, nil
+    -- of the last held lock in the request, since masters may disagree on which one expires last
+    local holder, remaining, value
     for i = first, last do
       local owned = is_owner(KEYS[i], owner)
       if owned == 1 and not inspection then
@@ -406,10 +407,8 @@ local function occupancy(time)
           ttl = granted_lease
           redis.pcall('pexpire', KEYS[i], ttl)
         end
-        if not latest or ttl < 0 or (remaining >= 0 and ttl > remaining) then
-          remaining = ttl
-          latest = holder .. ' ' .. string.gsub(string.sub(entry[2] or '', 1, 220), '%c', '?')
-        end
+        remaining = ttl
+        value = string.gsub(string.sub(entry[2] or '', 1, 220), '%c', '?')
       end
     end
     local others, largest_ticket, reserved = 0, 0, 0
@@ -422,7 +421,7 @@ local function occupancy(time)
       end
     end
     if holder then
-      return string.format('held %.0f %.0f %s %.0f %.0f %s', remaining, largest_token, holder, others, largest_ticket, latest)
+      return string.format('held %.0f %.0f %s %.0f %.0f %s', remaining, largest_token, holder, others, largest_ticket, value)
     end
     if reserved > 0 then
       remaining = reserved < math.huge and math.ceil(reserved / 1000) or -1
@@ -495,8 +494,8 @@ end
 -- Arguments: the lease in ms, the proposed last token, its retention in ms, the ticket, and the number of tokens (at most the proposal).
 -- Returns one of these, where 'others' is the number of other processes in the queue, and 'ticket' the largest one in it:
 --   granted token ticket                                    only the first word if the token is the proposed one and nobody is waiting
---   held ms token holder others ticket latest lease name    by others: the ms until the last lock expires or -1, the largest token, an
---                                                           owner, and the owner of the lock that expires last, and its value
+--   held ms token holder others ticket lease name           by others: the ms left of the last held lock or -1, the largest token,
+--                                                           and the owner and the value of that lock
 --   reserved ms token others ticket                         free, but kept for another process for this long, or -1 if that one is blocked
 --   released                                                refused because of a tombstone
 -- or why this master does not vote:

@@ -218,6 +218,59 @@ class HolderNameTests {
 		}
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "redis", "local" })
+	void namesTheHolderOfTheLastHeldKeyWithItsOwnLease(String mode) {
+		ApplicationContextRunner runner = this.runner.withPropertyValues("redlock.mode=" + mode);
+		runner.withPropertyValues("redlock.instance-name=billing")
+			.run((billing) -> runner.run((other) -> runner.run((context) -> {
+				Duration lease = Duration.ofSeconds(10);
+				try (Lease first = billing.getBean(RedLockClient.class).lock("short").lease(lease).acquire();
+						Lease second = other.getBean(RedLockClient.class).lock("long").acquire()) {
+					LockBusyException busy = refusal(
+							context.getBean(RedLockClient.class).lock("long", "short", "free"));
+					assertThat(busy.getHolder()).isEqualTo("billing");
+					assertThat(busy.getRemaining()).isLessThan(lease.plusSeconds(2));
+				}
+			})));
+	}
+
+	@Test
+	void namesAHolderIfAnotherKeyHasADifferentOwnerOnEachMaster() {
+		for (int i = 0; i < this.masters.size(); i++) {
+			store(i, "ours", "a".repeat(32), "60000 billing", 60);
+			store(i, "theirs", "redisson-" + i + ":1", "1", 50);
+		}
+		this.runner.run((context) -> {
+			RedLockClient redLock = context.getBean(RedLockClient.class);
+			assertThat(refusal(redLock.lock("theirs", "ours")).getHolder()).isEqualTo("billing");
+			assertThat(refusal(redLock.lock("ours", "theirs")).getHolder()).startsWith("the Redisson client ");
+		});
+	}
+
+	@Test
+	void namesAHolderIfTheMastersDisagreeOnWhichKeyExpiresLast() {
+		String[] keys = { "a", "b", "c" };
+		for (int i = 0; i < this.masters.size(); i++) {
+			for (String key : keys) {
+				store(i, key, key.repeat(32), "60000 holder of " + key, key.equals(keys[i]) ? 60 : 50);
+			}
+		}
+		this.runner.run((context) -> assertThat(refusal(context.getBean(RedLockClient.class).lock(keys)).getHolder())
+			.isEqualTo("holder of c"));
+	}
+
+	private void store(int master, String key, String owner, String value, int seconds) {
+		MasterProbe probe = MasterProbe.of(this.masters.get(master));
+		probe.command("HSET", "lock:" + key, owner, value);
+		probe.command("EXPIRE", "lock:" + key, Integer.toString(seconds));
+	}
+
+	private static LockBusyException refusal(LockSpec lock) {
+		return assertThatExceptionOfType(LockBusyException.class).isThrownBy(lock.waitFor(Duration.ZERO)::acquire)
+			.actual();
+	}
+
 	@Test
 	void doesNotMistakeOtherDataForAHolderName() {
 		this.masters.forEach((master) -> MasterProbe.of(master).command("HSET", "lock:orders:44", "mode", "read"));

@@ -43,6 +43,8 @@ class CrashedInstanceTests {
 
 	private final String key = UUID.randomUUID().toString();
 
+	private final String held = this.key + ":held";
+
 	private final RedisMasters masters;
 
 	CrashedInstanceTests(RedisMasters masters) {
@@ -74,25 +76,27 @@ class CrashedInstanceTests {
 
 	@Test
 	void orphanedLockOnOneOfSeveralKeysIsNotReportedAsTheHolder() {
-		assertThat(attemptOrphanedAndHeldKey(Duration.ofMillis(100)).getHolder()).isEqualTo("holder");
+		assertThat(attemptOrphanedAndHeldKey(Duration.ofMillis(100), this.held, this.key).getHolder())
+			.isEqualTo("holder");
 	}
 
 	@Test
-	void singleAttemptEndsOnceAMajorityKnowsTheOwnerEvenIfItsNameIsUncertain() {
-		assertThat(attemptOrphanedAndHeldKey(Duration.ofSeconds(3))).hasMessageContaining(" and 1 round ");
+	void singleAttemptEndsOnceAMajorityNamesTheHolderOfTheLastKey() {
+		assertThat(attemptOrphanedAndHeldKey(Duration.ofSeconds(3), this.key, this.held))
+			.hasMessageContaining("is held by holder")
+			.hasMessageEndingWith(" and 1 round");
 	}
 
-	private LockBusyException attemptOrphanedAndHeldKey(Duration delayOfThirdMaster) {
-		String held = this.key + ":held";
+	private LockBusyException attemptOrphanedAndHeldKey(Duration delayOfThirdMaster, String... keys) {
 		orphanLock();
 		try (Wire third = new Wire(this.masters.get(2));
 				Instance instance = Instance.start(nodesWith(third), "redlock.node-timeout=1s");
 				Instance holder = Instance.start(this.masters.nodes(), "redlock.instance-name=holder");
-				Lease lease = holder.lock(held).acquire()) {
+				Lease lease = holder.lock(this.held).acquire()) {
 			holder.awaitMasters();
 			third.delayAnswers(delayOfThirdMaster);
 			return assertThatExceptionOfType(LockBusyException.class)
-				.isThrownBy(() -> instance.lock(this.key, held).waitFor(Duration.ZERO).acquire())
+				.isThrownBy(() -> instance.lock(keys).waitFor(Duration.ZERO).acquire())
 				.actual();
 		}
 	}

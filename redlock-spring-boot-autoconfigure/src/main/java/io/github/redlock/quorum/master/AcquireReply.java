@@ -105,12 +105,13 @@ public sealed interface AcquireReply {
 	}
 
 	/**
-	 * Another owner holds at least one of the keys.
+	 * Another owner holds at least one of the keys. The reply describes the last such
+	 * key.
 	 *
-	 * @param remaining the time until the last of these keys expires unless it is
-	 * renewed, or {@code null} if it never expires
+	 * @param remaining the time until that key expires unless it is renewed, or
+	 * {@code null} if it never expires
 	 * @param token the largest fencing token that the master has stored for the keys
-	 * @param owner the owner of one of the keys
+	 * @param owner the owner of that key
 	 * @param queue the queue, which now includes this process
 	 * @param instance the name of the holder's instance, or {@code null} if it is unknown
 	 * @param isForeign whether the holder is a client that does not queue on the masters

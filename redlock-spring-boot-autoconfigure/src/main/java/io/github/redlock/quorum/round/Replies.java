@@ -172,7 +172,7 @@ public final class Replies {
 	}
 
 	/**
-	 * Return whether a client that ignores the queues holds the lock on any master.
+	 * Return whether any master names a holder that ignores the queues.
 	 */
 	public boolean hasForeignHolder() {
 		return heldByForeignOwners() > 0;
@@ -229,17 +229,15 @@ public final class Replies {
 			.filter(Busy.class::isInstance)
 			.map(Busy.class::cast)
 			.sorted(Comparator.comparingLong(Busy::token).thenComparingInt((busy) -> busy.queue().others()))
-			// with several keys, the name may belong to another key than the owner
-			.collect(Collectors
-				.groupingBy((busy) -> (joinForeign && busy.isForeign()) ? "foreign" : busy.owner() + busy.instance()));
+			.collect(Collectors.groupingBy((busy) -> (joinForeign && busy.isForeign()) ? "foreign" : busy.owner()));
 		List<Busy> most = byHolder.values().stream().max(Comparator.comparingInt(List::size)).orElse(List.of());
 		return (most.size() >= masters) ? most.get((most.size() - 1) / 2) : null;
 	}
 
 	/**
-	 * Return when a majority can grant the lock, according to the masters that have
-	 * voted: when the current leases and reservations have expired. A master that has not
-	 * replied yet may be free already.
+	 * Return when a majority can grant the lock at the earliest, according to the masters
+	 * that have voted: when the current leases and reservations have expired. A master
+	 * that has not replied yet may be free already.
 	 * @return the time from now, or the longest duration if it is unknown
 	 */
 	public Duration majorityFreeAfter() {
