@@ -66,6 +66,16 @@ public final class KeyRules {
 	}
 
 	/**
+	 * Check that a key can be locked: it is {@linkplain #check valid}, and contains no
+	 * {@linkplain #checkIdentity identity of an object}.
+	 * @param key the key
+	 * @throws IllegalArgumentException if the key fails either check
+	 */
+	public static void checkLockable(@Nullable String key) {
+		checkIdentity(check(key));
+	}
+
+	/**
 	 * Check that a text is safe to write to a log and to a master.
 	 * @param what the description of the text for the message
 	 * @param text the text

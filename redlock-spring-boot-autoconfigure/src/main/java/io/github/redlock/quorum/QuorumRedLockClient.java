@@ -64,7 +64,7 @@ public final class QuorumRedLockClient implements RedLockClient {
 		if (notNull(keys, "keys").isEmpty()) {
 			throw new IllegalArgumentException("'keys' must not be empty: name what to lock");
 		}
-		keys.forEach((key) -> KeyRules.checkIdentity(KeyRules.check(key)));
+		keys.forEach(KeyRules::checkLockable);
 		List<String> distinct = List.copyOf(new LinkedHashSet<>(keys));
 		if (distinct.size() > MAX_KEYS) {
 			throw new IllegalArgumentException(
@@ -76,7 +76,7 @@ public final class QuorumRedLockClient implements RedLockClient {
 
 	@Override
 	public Optional<LockHolder> inspect(String key) {
-		KeyRules.checkIdentity(KeyRules.check(key));
+		KeyRules.checkLockable(key);
 		try {
 			return Optional.ofNullable(this.locks.inspect(key).get());
 		}

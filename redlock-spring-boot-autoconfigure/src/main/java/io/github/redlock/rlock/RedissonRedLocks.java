@@ -82,7 +82,7 @@ public final class RedissonRedLocks {
 	@SuppressWarnings("deprecation")
 	public RedissonRedLock get(String name) {
 		Assert.hasText(name, "'name' must not be empty: name what to lock");
-		KeyRules.checkIdentity(KeyRules.check(name));
+		KeyRules.checkLockable(name);
 		return new QuorumRedissonRedLock(name, this.client, this.locks, this.leases);
 	}
 
