@@ -26,13 +26,13 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
+import io.github.redlock.LockHolder;
 import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.Reserved;
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.LockRequest;
-import io.github.redlock.quorum.master.LockScan;
 import io.github.redlock.quorum.master.QueueState;
 import org.jspecify.annotations.Nullable;
 
@@ -102,9 +102,7 @@ public final class LockTable {
 		Reserved turn = queued ? enterQueues(request, holder != null, stored)
 				: new Reserved(Duration.ZERO, stored, new QueueState(longestQueue, 0));
 		if (holder != null) {
-			// only the owners of Redisson contain a colon
-			return new Busy(micros(holder.end - now), stored, holder.owner, turn.queue(), holder.instance,
-					holder.owner.indexOf(':') >= 0);
+			return holder.describe(now, stored, turn.queue());
 		}
 		if (!Duration.ZERO.equals(turn.remaining())) {
 			return turn;
@@ -198,14 +196,14 @@ public final class LockTable {
 	 * Return all locks whose keys begin with a prefix.
 	 * @return the locks, with their keys without the prefix
 	 */
-	public List<LockScan.Lock> locks(String prefix) {
+	public List<LockHolder> locks(String prefix) {
 		long now = this.clock.getAsLong();
 		return this.locks.entrySet()
 			.stream()
 			.filter((lock) -> lock.getValue().end > now && lock.getKey().startsWith(prefix))
-			.map((lock) -> new LockScan.Lock(lock.getKey().substring(prefix.length()), lock.getValue().instance,
-					micros(lock.getValue().end - now), token(List.of(lock.getKey())), waiting(lock.getKey()).size(),
-					false))
+			.map((lock) -> lock.getValue()
+				.describe(now, token(List.of(lock.getKey())), new QueueState(waiting(lock.getKey()).size(), 0))
+				.asHolderOf(lock.getKey().substring(prefix.length())))
 			.toList();
 	}
 
@@ -385,6 +383,11 @@ public final class LockTable {
 	}
 
 	private record Held(String owner, @Nullable String instance, long end, long lease) {
+
+		private Busy describe(long now, long token, QueueState queue) {
+			// only the owners of Redisson contain a colon
+			return new Busy(micros(this.end - now), token, this.owner, queue, this.instance, this.owner.contains(":"));
+		}
 
 	}
 

@@ -17,8 +17,6 @@
 package io.github.redlock.quorum;
 
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -35,7 +33,6 @@ import io.github.redlock.LockHolder;
 import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.RedLockException;
 import io.github.redlock.RedLockListener;
-import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.master.MasterStatus;
@@ -180,15 +177,7 @@ public final class QuorumLocks implements AutoCloseable {
 	 */
 	public CompletableFuture<@Nullable LockHolder> inspect(String key) {
 		return this.loop.submitForCaller(() -> this.inspection.holder(List.of(key)))
-			.thenApplyAsync((holder) -> (holder != null) ? describe(key, holder) : null, this.notifier.callbacks());
-	}
-
-	private static LockHolder describe(String key, Busy holder) {
-		// a token is the time of the acquisition; that of a long hold may have expired
-		boolean dated = !holder.isForeign() && holder.token() != 0;
-		Instant since = dated ? Instant.EPOCH.plus(holder.token(), ChronoUnit.MICROS) : null;
-		return new LockHolder(key, holder.instance(), since, holder.remaining(), holder.token(),
-				holder.queue().others());
+			.thenApplyAsync((holder) -> (holder != null) ? holder.asHolderOf(key) : null, this.notifier.callbacks());
 	}
 
 	/**

@@ -32,10 +32,13 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.github.redlock.LockHolder;
+import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.master.AcquireReply.NewMaster;
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.LockScan;
+import io.github.redlock.quorum.master.QueueState;
 import io.github.redlock.quorum.master.TimedReply;
 import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Timer;
@@ -216,7 +219,7 @@ final class RedissonLockNode implements LockNode {
 		String pattern = prefix.replaceAll("[\\[\\]*?\\\\]", "\\\\$0") + "*";
 		return this.<List<byte[]>>evaluate(LockScript.SCAN, List.of(), cursor, pattern).thenApply((reply) -> {
 			List<String> texts = reply.stream().map((text) -> new String(text, StandardCharsets.UTF_8)).toList();
-			List<LockScan.Lock> locks = new ArrayList<>();
+			List<LockHolder> locks = new ArrayList<>();
 			for (int i = 1; i < texts.size(); i += FIELDS_OF_LOCK) {
 				locks.add(lock(texts.subList(i, i + FIELDS_OF_LOCK), prefix));
 			}
@@ -224,13 +227,14 @@ final class RedissonLockNode implements LockNode {
 		});
 	}
 
-	private static LockScan.Lock lock(List<String> fields, String prefix) {
+	private static LockHolder lock(List<String> fields, String prefix) {
 		String owner = fields.get(1);
 		String stored = fields.get(2);
 		long remaining = Long.parseLong(fields.get(3));
-		return new LockScan.Lock(fields.get(0).substring(prefix.length()), LockOperation.instance(owner, stored),
-				(remaining >= 0) ? Duration.ofMillis(remaining) : null, Long.parseLong(fields.get(4)),
-				Integer.parseInt(fields.get(5)), LockOperation.isForeign(owner, stored));
+		QueueState queue = new QueueState(Integer.parseInt(fields.get(5)), 0);
+		Busy held = new Busy((remaining >= 0) ? Duration.ofMillis(remaining) : null, Long.parseLong(fields.get(4)),
+				owner, queue, LockOperation.instance(owner, stored), LockOperation.isForeign(owner, stored));
+		return held.asHolderOf(fields.get(0).substring(prefix.length()));
 	}
 
 	@Override

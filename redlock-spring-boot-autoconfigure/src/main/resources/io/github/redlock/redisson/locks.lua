@@ -399,16 +399,14 @@ local function occupancy(time)
       elseif call('exists', KEYS[i]) == 1 then
         -- a key of another type counts as held
         local entry = owned == 0 and call('hscan', KEYS[i], '0', 'count', '1')[2] or {}
-        holder = string.gsub(entry[1] or 'unknown', '[%s%c]', '_')
-        local ttl = call('pttl', KEYS[i])
+        holder = entry[1] or 'unknown'
+        remaining, value = call('pttl', KEYS[i]), entry[2] or ''
         -- if more than the granted lease is left, the clock was set back; only the owners of this library have a lease
-        local granted_lease = #holder == 32 and not string.find(holder, '%X') and tonumber(string.match(entry[2], '^(%d+) '))
-        if granted_lease and ttl > granted_lease then
-          ttl = granted_lease
-          redis.pcall('pexpire', KEYS[i], ttl)
+        local granted_lease = #holder == 32 and not string.find(holder, '%X') and tonumber(string.match(value, '^(%d+) '))
+        if granted_lease and remaining > granted_lease then
+          remaining = granted_lease
+          redis.pcall('pexpire', KEYS[i], remaining)
         end
-        remaining = ttl
-        value = string.gsub(string.sub(entry[2] or '', 1, 220), '%c', '?')
       end
     end
     local others, largest_ticket, reserved = 0, 0, 0
@@ -421,6 +419,9 @@ local function occupancy(time)
       end
     end
     if holder then
+      -- other clients may store anything, but spaces and line breaks delimit the replies
+      holder = string.gsub(holder, '[%s%c]', '_')
+      value = string.gsub(string.sub(value, 1, 220), '%c', '?')
       return string.format('held %.0f %.0f %s %.0f %.0f %s', remaining, largest_token, holder, others, largest_ticket, value)
     end
     if reserved > 0 then

@@ -176,7 +176,7 @@ class ConsoleState {
 	private LookedUp lookUp(String key) {
 		try {
 			return this.client.inspect(key)
-				.map((holder) -> new LookedUp(key, holder(holder), null))
+				.map((holder) -> new LookedUp(key, row(holder, millis(holder.remaining())), null))
 				.orElseGet(() -> new LookedUp(key, null, null));
 		}
 		catch (RedLockException | IllegalArgumentException ex) {
@@ -184,8 +184,8 @@ class ConsoleState {
 		}
 	}
 
-	private static Lock holder(LockHolder holder) {
-		return new Lock(holder.key(), holder.instance(), millis(holder.remaining()), holder.token(), holder.waiting(),
+	private static Lock row(LockHolder holder, @Nullable Long remaining) {
+		return new Lock(holder.key(), holder.instance(), remaining, holder.token(), holder.waiting(),
 				holder.since() != null);
 	}
 
@@ -205,14 +205,13 @@ class ConsoleState {
 	 * @param pass the number of the pass over all keys
 	 * @param at when it was found, by the monotonic clock
 	 */
-	private record Found(LockScan.Lock lock, int pass, long at) {
+	private record Found(LockHolder lock, int pass, long at) {
 
 		private Lock at(long now) {
 			Long remaining = (this.lock.remaining() != null)
 					? Math.max(0, this.lock.remaining().toMillis() - TimeUnit.NANOSECONDS.toMillis(now - this.at))
 					: null;
-			return new Lock(this.lock.key(), this.lock.instance(), remaining, this.lock.token(), this.lock.waiting(),
-					!this.lock.isForeign() && this.lock.token() != 0);
+			return row(this.lock, remaining);
 		}
 
 	}

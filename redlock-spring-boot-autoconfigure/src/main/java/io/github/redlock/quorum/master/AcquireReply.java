@@ -17,8 +17,11 @@
 package io.github.redlock.quorum.master;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeoutException;
 
+import io.github.redlock.LockHolder;
 import io.github.redlock.quorum.master.MasterChannel.NotSentException;
 import io.github.redlock.quorum.master.MasterStatus.Condition;
 import io.github.redlock.quorum.time.Futures;
@@ -118,6 +121,13 @@ public sealed interface AcquireReply {
 	 */
 	record Busy(@Nullable Duration remaining, long token, String owner, QueueState queue, @Nullable String instance,
 			boolean isForeign) implements AcquireReply {
+
+		public LockHolder asHolderOf(String key) {
+			// a token is the time of the acquisition, but may expire during a long hold
+			boolean dated = !this.isForeign && this.token != 0;
+			Instant since = dated ? Instant.EPOCH.plus(this.token, ChronoUnit.MICROS) : null;
+			return new LockHolder(key, this.instance, since, this.remaining, this.token, this.queue.others());
+		}
 
 		@Override
 		public String toString() {

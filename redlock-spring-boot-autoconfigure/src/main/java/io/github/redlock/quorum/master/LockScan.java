@@ -16,37 +16,20 @@
 
 package io.github.redlock.quorum.master;
 
-import java.time.Duration;
 import java.util.List;
 
-import org.jspecify.annotations.Nullable;
+import io.github.redlock.LockHolder;
 
 /**
  * A page of the locks on a master.
  *
  * @param cursor where the next page begins; {@link #START} if this was the last one
- * @param locks the locks on this page
+ * @param locks the locks on this page, according to this master alone
  * @since 0.1.0
  */
-public record LockScan(String cursor, List<Lock> locks) {
+public record LockScan(String cursor, List<LockHolder> locks) {
 
 	/** The cursor of the first page. */
 	public static final String START = "0";
-
-	/**
-	 * A lock on one master.
-	 *
-	 * @param key the key, without the prefix
-	 * @param instance the name of the holder's instance, or {@code null} if it is unknown
-	 * @param remaining the time until the lock expires unless it is renewed, or
-	 * {@code null} if it never expires
-	 * @param token the largest fencing token that was issued for the key
-	 * @param waiting the number of instances that wait for it
-	 * @param isForeign whether another kind of client holds it, which receives no token
-	 */
-	public record Lock(String key, @Nullable String instance, @Nullable Duration remaining, long token, int waiting,
-			boolean isForeign) {
-
-	}
 
 }
