@@ -154,25 +154,46 @@ final class Acquisition implements Contender.Caller {
 		}
 	}
 
-	// the exception should name the holder, which the first caller may not know yet
+	/**
+	 * Give up, but first wait for up to one call timeout for the callers ahead. They may
+	 * be about to learn who holds the lock, or to leave it to this one.
+	 */
 	private void timedOutBehindOthers() {
-		this.queueTimeout = this.context.afterExplanationFor(this.keys, this::giveUpBehindOthers);
+		CompletableFuture<?> explanation = askCallersAhead();
+		if (explanation.isDone()) {
+			giveUpIfStillBehind();
+			return;
+		}
+		// in a later task, so that a caller that gives up has left the queues
+		explanation.thenRunAsync(this::giveUpIfStillBehind, this.quorum.loop()::executeForCaller);
+		this.queueTimeout = this.quorum.loop().scheduleForCaller(this::giveUpIfStillBehind, this.quorum.callTimeout());
 	}
 
-	private void giveUpBehindOthers() {
+	private CompletableFuture<?> askCallersAhead() {
+		List<Acquisition> firsts = this.context.firstCallers(this.keys).toList();
+		if (!firsts.stream().allMatch(this.context.callers()::isFirst)) {
+			// one of the keys may be free, and waiting would block it
+			return Futures.done();
+		}
+		Round lost = this.context.lostRoundOn(this.keys).orElse(null);
+		if (lost != null) {
+			return lost.holderResolved();
+		}
+		firsts.forEach((first) -> first.contender.hurryFirstRound());
+		return CompletableFuture
+			.anyOf(firsts.stream().map((first) -> first.explained).toArray(CompletableFuture[]::new));
+	}
+
+	private void giveUpIfStillBehind() {
 		if (!this.doneWaiting && !this.context.callers().isFirst(this)) {
 			this.context.lostRoundOn(this.keys)
 				.ifPresentOrElse(this::giveUp, () -> fail(LockFailures.busyHere(this.keys, elapsed(), this.context)));
 		}
 	}
 
-	/**
-	 * Ask the masters soon, because a caller behind this one is about to give up.
-	 * @return a future that completes once waiting would reveal nothing more
-	 */
-	CompletableFuture<?> requestExplanation() {
-		this.contender.hurryFirstRound();
-		return this.explained;
+	@Override
+	public boolean isDoneWaiting() {
+		return this.doneWaiting;
 	}
 
 	@Override

@@ -33,8 +33,6 @@ import io.github.redlock.quorum.queue.Tickets;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Round;
 import io.github.redlock.quorum.time.Durations;
-import io.github.redlock.quorum.time.Futures;
-import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,35 +106,7 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 			.findFirst();
 	}
 
-	/**
-	 * Run an action once a lost round explains why keys cannot be acquired, or the first
-	 * caller of any of them has nothing more to reveal. That one may be about to give up,
-	 * and leave the keys to the next. The action runs after the call timeout at the
-	 * latest, and may run twice.
-	 * @return a handle to cancel the timeout
-	 */
-	Timer.Cancellable afterExplanationFor(List<String> keys, Runnable action) {
-		CompletableFuture<?> explained = requestExplanationFor(keys);
-		if (explained.isDone()) {
-			action.run();
-			return Timer.Cancellable.NONE;
-		}
-		// in a later task, so that a caller that gives up has left the queues
-		explained.thenRunAsync(action, this.quorum.loop()::executeForCaller);
-		return this.quorum.loop().scheduleForCaller(action, this.quorum.callTimeout());
-	}
-
-	private CompletableFuture<?> requestExplanationFor(List<String> keys) {
-		if (!firstCallers(keys).allMatch(this.callers::isFirst)) {
-			// waiting for the holder's name would block a key that may be free
-			return Futures.done();
-		}
-		Round lost = lostRoundOn(keys).orElse(null);
-		return (lost != null) ? lost.holderResolved() : CompletableFuture
-			.anyOf(firstCallers(keys).map(Acquisition::requestExplanation).toArray(CompletableFuture[]::new));
-	}
-
-	private Stream<Acquisition> firstCallers(List<String> keys) {
+	Stream<Acquisition> firstCallers(List<String> keys) {
 		return keys.stream().flatMap((key) -> this.callers.first(key).stream()).distinct();
 	}
 

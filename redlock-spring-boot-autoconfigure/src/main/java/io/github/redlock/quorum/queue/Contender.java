@@ -63,8 +63,6 @@ public final class Contender {
 	/** The largest fencing token that the masters have reported. */
 	private long largestToken;
 
-	private boolean stopped;
-
 	public Contender(Caller caller, Quorum quorum, Tickets tickets, Announcements announcements,
 			RandomGenerator random) {
 		this.caller = caller;
@@ -130,8 +128,8 @@ public final class Contender {
 			this.round = next;
 			next.begin().thenAccept((verdict) -> this.caller.runOrFail(() -> roundDecided(next, verdict)));
 		});
-		// if the step has thrown, the caller has stopped this contender
-		return (this.round != null && !this.stopped) ? this.round.verdict()
+		// if the step has thrown, the caller has failed
+		return (this.round != null && !this.caller.isDoneWaiting()) ? this.round.verdict()
 				: CompletableFuture.completedStage(Verdict.ABANDONED);
 	}
 
@@ -155,7 +153,7 @@ public final class Contender {
 
 	private void roundDecided(Round decided, Verdict verdict) {
 		this.tickets.observe(decided.replies().lastTicket());
-		if (this.stopped) {
+		if (this.caller.isDoneWaiting()) {
 			return;
 		}
 		if (verdict == Verdict.WON) {
@@ -181,16 +179,16 @@ public final class Contender {
 	}
 
 	private void extraRoundOrGiveUp(Round lost) {
-		if (!this.stopped && !this.retries.tryExtraRound(lost)) {
+		if (!this.caller.isDoneWaiting() && !this.retries.tryExtraRound(lost)) {
 			this.caller.giveUp(lost);
 		}
 	}
 
 	/**
-	 * Begin no further round, and abandon one that is undecided.
+	 * Cancel the next round, and abandon one that is undecided. The caller must be done
+	 * waiting.
 	 */
 	public void stop() {
-		this.stopped = true;
 		this.retries.end();
 		if (this.waitingRound != null) {
 			this.waitingRound.cancel();
@@ -224,7 +222,7 @@ public final class Contender {
 	}
 
 	/**
-	 * Wants the lock. It stops its contender when it succeeds, gives up or fails.
+	 * Wants the lock. It stops its contender once it is done waiting.
 	 */
 	public interface Caller extends CallerQueues.Caller {
 
@@ -233,6 +231,9 @@ public final class Contender {
 
 		/** Return the rest of the wait time, which is negative after its end. */
 		Duration timeLeft();
+
+		/** Return whether it has succeeded, given up or failed. */
+		boolean isDoneWaiting();
 
 		/** Return whether the lock is likely to be passed on within this process. */
 		boolean expectsBatch();
