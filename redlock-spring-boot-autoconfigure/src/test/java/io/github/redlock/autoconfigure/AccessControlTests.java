@@ -33,6 +33,7 @@ import io.github.redlock.quorum.QuorumLocks;
 import io.github.redlock.quorum.master.MasterStatus.Condition;
 import io.github.redlock.test.RedisMaster;
 import io.github.redlock.test.RedisMasters;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.WebApplicationType;
@@ -105,20 +106,44 @@ class AccessControlTests {
 
 	@Test
 	void documentedRuleForSentinelGroupsAndReplicatedEndpointsSuffices() throws IOException {
-		String[] command = ruleFor("`replicated: true`").replaceFirst("user", "ACL SETUSER").split(" ");
-		String[] forSentinels = rule("discovery").replaceFirst("user", "ACL SETUSER").split(" ");
 		try (RedisGroup group = new RedisGroup(1)) {
-			MasterProbe.of(group.server(0)).command(command);
-			MasterProbe.of(group.server(1)).command(command);
-			group.sentinels().forEach((sentinel) -> sentinel.command(forSentinels));
-			handOver("redlock.nodes[0].sentinel.master=" + RedisGroup.NAME,
-					"redlock.nodes[0].sentinel.username=discovery", "redlock.nodes[0].sentinel.password=" + PASSWORD,
-					"redlock.nodes[0].sentinel.nodes=" + group.sentinelNodes(), "redlock.recovery.quarantine=300ms",
-					"redlock.node-timeout=1s");
+			createUsers(group, 2);
+			handOver(propertiesOf(group));
 			assertThat(group.sentinels()).map(MasterProbe::denials).containsOnly("*0");
 			handOver("redlock.nodes[0].address=" + group.server(0).address(), "redlock.nodes[0].replicated=true",
 					"redlock.node-timeout=1s");
 		}
+	}
+
+	@Test
+	@Tag("long")
+	void documentedRulesSufficeToFollowAFailover() throws IOException {
+		try (RedisGroup group = new RedisGroup(2)) {
+			createUsers(group, 3);
+			try (ConfigurableApplicationContext application = run(propertiesOf(group))) {
+				RedLockClient client = application.getBean(RedLockClient.class);
+				client.lock("before").waitFor(LONG).acquire().close();
+				group.primary().kill();
+				client.lock("after").waitFor(Duration.ofMinutes(2)).acquire().close();
+				assertThat(group.sentinels()).map(MasterProbe::denials).containsOnly("*0");
+			}
+		}
+	}
+
+	private static void createUsers(RedisGroup group, int servers) throws IOException {
+		String[] forServers = ruleFor("`replicated: true`").replaceFirst("user", "ACL SETUSER").split(" ");
+		String[] forSentinels = rule("discovery").replaceFirst("user", "ACL SETUSER").split(" ");
+		for (int i = 0; i < servers; i++) {
+			MasterProbe.of(group.server(i)).command(forServers);
+		}
+		group.sentinels().forEach((sentinel) -> sentinel.command(forSentinels));
+	}
+
+	private static String[] propertiesOf(RedisGroup group) {
+		return new String[] { "redlock.nodes[0].sentinel.master=" + RedisGroup.NAME,
+				"redlock.nodes[0].sentinel.username=discovery", "redlock.nodes[0].sentinel.password=" + PASSWORD,
+				"redlock.nodes[0].sentinel.nodes=" + group.sentinelNodes(), "redlock.recovery.quarantine=300ms",
+				"redlock.node-timeout=1s" };
 	}
 
 	private static void handOver(String... node) {
