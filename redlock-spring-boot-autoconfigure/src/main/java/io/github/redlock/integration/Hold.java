@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Hold {
 
+	/** The margin for clock drift would leave next to nothing of a shorter time. */
+	private static final Duration MIN_TTL = Duration.ofMillis(3);
+
 	private final Lease lease;
 
 	private final Thread thread = Thread.currentThread();
@@ -79,20 +82,24 @@ final class Hold {
 	 * @throws IllegalArgumentException if the time is too short, which changes nothing
 	 */
 	void renew(@Nullable Duration other) {
-		Duration previous = this.ttl;
-		Duration next = (other != null) ? other : previous;
-		if (next == null) {
+		if (other != null) {
+			checkTtl("ttl", other);
+			// the lease keeps its new limit even if the masters do not confirm it
+			this.ttl = other;
+		}
+		Duration limit = (other != null) ? other : this.ttl;
+		if (limit != null) {
+			this.lease.holdBetween(Duration.ZERO, limit);
+		}
+		else {
 			this.lease.renew();
-			return;
 		}
-		// the lease keeps its new limit even if the masters do not confirm the renewal
-		this.ttl = next;
-		try {
-			this.lease.holdBetween(Duration.ZERO, next);
-		}
-		catch (IllegalArgumentException ex) {
-			this.ttl = previous;
-			throw ex;
+	}
+
+	static void checkTtl(String parameter, @Nullable Duration ttl) {
+		if (ttl != null && ttl.compareTo(MIN_TTL) < 0) {
+			throw new IllegalArgumentException("'%s' of %s is shorter than the minimum of %d ms; use a few seconds"
+				.formatted(parameter, ttl, MIN_TTL.toMillis()));
 		}
 	}
 

@@ -80,6 +80,7 @@ public final class RedLockRegistry implements ExpirableLockRegistry, RenewableLo
 	 * @param registryKey precedes the key of each lock
 	 * @param expireAfter how long a lock is held unless {@link #renewLock(Object)} is
 	 * called, or {@code null} for no limit
+	 * @throws IllegalArgumentException if {@code expireAfter} is less than 3 ms
 	 */
 	public RedLockRegistry(RedLockClient client, String registryKey, @Nullable Duration expireAfter) {
 		this(client, registryKey, expireAfter, QUORUM_CHECK_INTERVAL);
@@ -89,6 +90,7 @@ public final class RedLockRegistry implements ExpirableLockRegistry, RenewableLo
 			Duration quorumCheckInterval) {
 		Assert.notNull(client, "'client' must not be null");
 		Assert.hasText(registryKey, "'registryKey' must not be empty");
+		Hold.checkTtl("expireAfter", expireAfter);
 		this.client = client;
 		this.registryKey = registryKey;
 		this.expireAfter = expireAfter;
@@ -103,6 +105,7 @@ public final class RedLockRegistry implements ExpirableLockRegistry, RenewableLo
 	}
 
 	LockSpec specify(String key, @Nullable Duration ttl) {
+		Hold.checkTtl("ttl", ttl);
 		LockSpec lock = this.client.lock(key).name(this.registryKey);
 		return (ttl != null) ? lock.maxHold(ttl) : lock;
 	}
@@ -139,7 +142,7 @@ public final class RedLockRegistry implements ExpirableLockRegistry, RenewableLo
 	 * @param lockKey the key of the lock
 	 * @param ttl how long the lock is held from now on unless it is renewed again
 	 * @throws IllegalStateException if no thread holds the lock
-	 * @throws IllegalArgumentException if {@code ttl} is 2 ms or less
+	 * @throws IllegalArgumentException if {@code ttl} is less than 3 ms
 	 */
 	public void renewLock(Object lockKey, Duration ttl) {
 		obtain(lockKey).renew(ttl);

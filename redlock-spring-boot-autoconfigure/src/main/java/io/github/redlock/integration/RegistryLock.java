@@ -70,7 +70,7 @@ public class RegistryLock implements Lock {
 	 * @param ttl how long the lock is held unless it is renewed
 	 * @throws CannotAcquireLockException if there is no quorum of masters, or if this
 	 * thread held the lock and has lost it
-	 * @throws IllegalArgumentException if {@code ttl} is 2 ms or less
+	 * @throws IllegalArgumentException if {@code ttl} is less than 3 ms
 	 */
 	public void lock(Duration ttl) {
 		lockUninterruptibly(ttl);
@@ -172,7 +172,7 @@ public class RegistryLock implements Lock {
 	 * it and has lost it
 	 * @throws InterruptedException if the thread is interrupted while it waits, or has
 	 * lost the lock and not yet cleared its interrupt flag
-	 * @throws IllegalArgumentException if {@code ttl} is 2 ms or less
+	 * @throws IllegalArgumentException if {@code ttl} is less than 3 ms
 	 */
 	public boolean tryLock(Duration waitTime, Duration ttl) throws InterruptedException {
 		return tryLockFor(waitTime, ttl);

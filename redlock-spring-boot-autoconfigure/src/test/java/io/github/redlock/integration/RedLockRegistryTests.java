@@ -123,6 +123,16 @@ class RedLockRegistryTests {
 	}
 
 	@Test
+	void timeThatIsTooShortIsRejectedUnderItsOwnName() {
+		assertThatIllegalArgumentException()
+			.isThrownBy(() -> new RedLockRegistry(client(), "orders", Duration.ofMillis(-1)))
+			.withMessageStartingWith("'expireAfter' of PT-0.001S is shorter than the minimum of 3 ms");
+		assertThatIllegalArgumentException().isThrownBy(() -> this.registry.obtain("7").lock(Duration.ofMillis(2)))
+			.withMessageStartingWith("'ttl' of PT0.002S is shorter than the minimum of 3 ms");
+		assertThat(this.registry.specify("7", Duration.ofMillis(3))).isNotNull();
+	}
+
+	@Test
 	void rejectedDurationDoesNotAffectTheHeldLock() {
 		RegistryLock lock = this.registry.obtain("7");
 		lock.lock();
