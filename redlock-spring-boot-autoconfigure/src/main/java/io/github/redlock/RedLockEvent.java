@@ -56,7 +56,8 @@ public sealed interface RedLockEvent {
 	}
 
 	/**
-	 * A lock was still held or reserved elsewhere after the maximum wait time.
+	 * A lock was still held or reserved elsewhere after the maximum wait time. If several
+	 * of its keys were held, the holder and the remaining time belong to one of them.
 	 *
 	 * @param keys the keys of the lock
 	 * @param holder the name of the instance that holds the lock, a description of a

@@ -24,7 +24,8 @@ import io.github.redlock.quorum.round.Round;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of a caller in this process that is waiting for a lock.
+ * A snapshot of a caller in this process that is waiting for a lock. If several of its
+ * keys are held, the holder and the remaining time belong to one of them.
  *
  * @param name the name for locks of this kind, or {@code null} if there is none
  * @param keys the requested keys, without the prefix
