@@ -17,6 +17,7 @@
 package io.github.redlock.integration;
 
 import java.time.Duration;
+import java.util.Collection;
 
 import io.github.redlock.Lease;
 import io.github.redlock.RedLockException;
@@ -124,17 +125,28 @@ final class Hold {
 		}
 	}
 
+	// the loss of this lock may have shared the flag with that of another one
+	private synchronized void interruptAgainIfLost() {
+		if (this.lossReported) {
+			this.lossReported = false;
+			interruptOnce();
+		}
+	}
+
+	private synchronized boolean endInterrupt() {
+		this.ended = true;
+		return this.interrupted && Thread.interrupted();
+	}
+
 	/**
-	 * Release the lock, and clear an interrupt that was caused by its loss. A lost lock
-	 * is left to expire, since the caller may still have to stop its work.
+	 * Release the lock, and clear an interrupt that was caused by its loss alone. A lost
+	 * lock is left to expire, since the caller may still have to stop its work.
+	 * @param others the remaining holds of all threads
 	 * @return {@code false} if the lock was lost
 	 */
-	boolean end() {
-		synchronized (this) {
-			this.ended = true;
-			if (this.interrupted) {
-				Thread.interrupted();
-			}
+	boolean end(Collection<Hold> others) {
+		if (endInterrupt()) {
+			others.stream().filter((other) -> other.thread == this.thread).forEach(Hold::interruptAgainIfLost);
 		}
 		boolean held = this.lease.isValid();
 		if (held) {

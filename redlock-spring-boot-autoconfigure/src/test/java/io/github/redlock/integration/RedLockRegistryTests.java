@@ -17,6 +17,7 @@
 package io.github.redlock.integration;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -332,6 +333,25 @@ class RedLockRegistryTests {
 		assertThat(lock.tryLock(5, TimeUnit.SECONDS)).isFalse();
 		assertThat(lock.tryLock(5, TimeUnit.SECONDS)).isTrue();
 		lock.unlock();
+	}
+
+	@Test
+	void threadStaysInterruptedUntilItHasUnlockedAllLostLocks() {
+		RegistryLock outer = this.registry.obtain("outer");
+		RegistryLock inner = this.registry.obtain("inner");
+		outer.lock();
+		inner.lock();
+		for (String key : List.of(this.registryKey + ":inner", this.registryKey + ":outer")) {
+			CompletableFuture<Void> reported = new CompletableFuture<>();
+			Hold hold = this.registry.holds().get(new RedLockRegistry.HoldKey(key, Thread.currentThread()));
+			hold.lease().onLost(() -> reported.complete(null));
+			this.context.getBean(QuorumLocks.class).breakLock(key).join();
+			reported.orTimeout(10, TimeUnit.SECONDS).join();
+		}
+		assertThatIllegalStateException().isThrownBy(inner::unlock).withMessageContaining("was lost");
+		assertThat(Thread.currentThread().isInterrupted()).isTrue();
+		assertThatIllegalStateException().isThrownBy(outer::unlock).withMessageContaining("was lost");
+		assertThat(Thread.currentThread().isInterrupted()).isFalse();
 	}
 
 	@Test
