@@ -84,7 +84,8 @@ final class Acquisition implements Contender.Caller {
 	/** Whether the caller no longer waits. A holder stays in the queues. */
 	private boolean doneWaiting;
 
-	private boolean succeeded;
+	/** The lease after a success, even if the result was cancelled just before. */
+	private @Nullable HeldLease held;
 
 	// runs on the thread of the caller
 	Acquisition(AcquisitionContext context, List<String> keys, LockOptions options) {
@@ -109,8 +110,8 @@ final class Acquisition implements Contender.Caller {
 		return this.keys;
 	}
 
-	@Nullable Round round() {
-		return this.contender.lastRound();
+	@Nullable HeldLease held() {
+		return this.held;
 	}
 
 	@Nullable Round lossToReport() {
@@ -129,11 +130,11 @@ final class Acquisition implements Contender.Caller {
 			step.run();
 		}
 		catch (RuntimeException | Error ex) {
-			if (this.doneWaiting || this.succeeded) {
+			if (this.doneWaiting || this.held != null) {
 				throw ex;
 			}
 			fail(ex);
-			Round round = round();
+			Round round = this.contender.lastRound();
 			if (round != null) {
 				round.release();
 			}
@@ -234,7 +235,7 @@ final class Acquisition implements Contender.Caller {
 		this.lossToReport = null;
 		HeldLease held = new HeldLease(this.context, grant, this.options, this);
 		held.begin(this.observation.acquired(held, this.contender.rounds()));
-		this.succeeded = true;
+		this.held = held;
 		if (!this.result.complete(held)) {
 			held.discard();
 		}
@@ -307,7 +308,7 @@ final class Acquisition implements Contender.Caller {
 		this.queueTimeout.cancel();
 		runOrFail(() -> previous.next(this.lease, this.options.atLeast(), this.quorum.clocks().now())
 			.ifPresent(this::succeed));
-		if (this.succeeded) {
+		if (this.held != null) {
 			return Futures.done();
 		}
 		CompletableFuture<Void> released = release.get();
@@ -316,6 +317,24 @@ final class Acquisition implements Contender.Caller {
 			runOrFail(() -> this.contender.beginAfter(released));
 		}
 		return released;
+	}
+
+	/**
+	 * End the round or the lease of this caller, if it belongs to one of the owners whose
+	 * locks are about to be removed.
+	 */
+	void revoke(List<String> owners) {
+		Round round = (this.held != null) ? this.held.grant().round() : this.contender.lastRound();
+		if (round == null || !owners.contains(round.request().owner())) {
+			return;
+		}
+		if (this.held == null) {
+			round.loseIfUndecided();
+			return;
+		}
+		this.held.lose();
+		// if it has just been closed, it must not pass the lock on
+		leaveLocalQueues();
 	}
 
 	@Nullable LockWaiter waiter() {

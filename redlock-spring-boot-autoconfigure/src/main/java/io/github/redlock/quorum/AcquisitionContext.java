@@ -22,7 +22,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -64,35 +63,12 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 	 * @return the time, or {@code null} if none has a valid lease
 	 */
 	@Nullable Duration remainingOfLeaseOn(List<String> keys) {
-		return firstCallers(keys).flatMap(AcquisitionContext::leaseOf)
+		return firstCallers(keys).map(Acquisition::held)
+			.filter(Objects::nonNull)
 			.filter(HeldLease::isValid)
 			.map((held) -> Durations.max(held.remaining(), held.options().atLeast().minus(held.heldByMonotonicClock())))
 			.max(Duration::compareTo)
 			.orElse(null);
-	}
-
-	/**
-	 * End the round or the lease of this process on a key, if it belongs to one of the
-	 * owners whose locks are about to be removed.
-	 */
-	void revoke(String key, List<String> owners) {
-		this.callers.first(key).ifPresent((caller) -> {
-			Round round = caller.round();
-			if (round != null && owners.contains(round.request().owner())) {
-				round.loseIfUndecided();
-			}
-			leaseOf(caller).filter((lease) -> owners.contains(lease.grant().round().request().owner()))
-				.forEach((lease) -> {
-					lease.lose();
-					// if it has just been closed, it must not pass the lock on
-					caller.leaveLocalQueues();
-				});
-		});
-	}
-
-	private static Stream<HeldLease> leaseOf(Acquisition caller) {
-		CompletableFuture<HeldLease> result = caller.result();
-		return (result.isDone() && !result.isCompletedExceptionally()) ? Stream.of(result.join()) : Stream.empty();
 	}
 
 	/**

@@ -231,7 +231,9 @@ final class HeldLease implements Lease {
 				setGrantAndScheduleCheck(extended);
 			}
 		}
-		loseIfExpired();
+		if (!isValid()) {
+			expire();
+		}
 	}
 
 	void recordRenewal(boolean succeeded) {
@@ -256,18 +258,21 @@ final class HeldLease implements Lease {
 			if (isValid()) {
 				setGrantAndScheduleCheck(this.grant);
 			}
-			else if (this.state != State.HELD) {
-				return;
-			}
 		}
 		Duration left = remaining();
-		if (!left.isZero()) {
-			this.quorum.loop().execute(() -> this.keeper.catchUpIfLate(left));
-			return;
+		if (left.isZero()) {
+			expire();
 		}
+		else {
+			this.quorum.loop().execute(() -> this.keeper.catchUpIfLate(left));
+		}
+	}
+
+	private void expire() {
+		boolean held = (this.state == State.HELD);
 		lose();
 		// if the maximum was shortened, the masters would keep the lock for longer
-		if (this.state == State.LOST && this.keeper.hasReachedMaxHold()) {
+		if (held && this.keeper.hasReachedMaxHold()) {
 			beginClose();
 		}
 	}
@@ -280,12 +285,6 @@ final class HeldLease implements Lease {
 			this.quorum.loop().execute(this.keeper::lost);
 			this.notifier.lost(this, this.lossActions).thenRun(() -> this.ended.complete(null));
 			this.observation.ended(true);
-		}
-	}
-
-	void loseIfExpired() {
-		if (!isValid()) {
-			lose();
 		}
 	}
 
@@ -315,8 +314,10 @@ final class HeldLease implements Lease {
 	}
 
 	@Override
-	public void deferRelease(CompletionStage<?> work) {
-		this.keeper.deferRelease(work);
+	public synchronized void deferRelease(CompletionStage<?> work) {
+		if (this.state != State.CLOSED) {
+			this.keeper.deferRelease(work);
+		}
 	}
 
 	@Override
@@ -344,7 +345,9 @@ final class HeldLease implements Lease {
 	}
 
 	private CompletableFuture<Void> closeAndRetainFor(Duration minimum) {
-		loseIfExpired();
+		if (!isValid()) {
+			lose();
+		}
 		if (!end(State.CLOSED)) {
 			boolean leftToExpire = this.shutDown && this.delivered;
 			return (this.state == State.LOST && !leftToExpire) ? release(minimum) : Futures.done();

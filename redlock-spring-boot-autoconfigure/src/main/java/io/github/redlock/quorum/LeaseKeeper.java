@@ -84,7 +84,7 @@ final class LeaseKeeper {
 
 	private boolean stopped;
 
-	/** What the release waits for. The monitor of this object guards the writes. */
+	/** What the release waits for. The monitor of the lease guards the writes. */
 	private volatile CompletableFuture<Void> pendingWork = Futures.done();
 
 	private @Nullable CompletableFuture<Void> released;
@@ -162,6 +162,7 @@ final class LeaseKeeper {
 		if (this.stopped || validity.compareTo(Duration.ZERO) <= 0) {
 			return CompletableFuture.completedFuture(false);
 		}
+		this.round.recordRenewal(request.lease());
 		QuorumCall call = extend(request);
 		// late answers count, too: the validity starts with the request
 		call.agreed().thenRun(() -> {
@@ -178,8 +179,9 @@ final class LeaseKeeper {
 			this.quorum.renewalLogger().succeeded();
 		}
 		else if (call.isRefused()) {
-			stop();
 			this.lease.lose();
+			// a closed lease cannot be lost, but its lock must not be passed on either
+			lost();
 		}
 		else if (call.yes() > 0) {
 			call.handleRefusals((master) -> completeMajority(master, requested));
@@ -193,7 +195,7 @@ final class LeaseKeeper {
 	 * out, since an operator may have broken the lock there.
 	 */
 	private void completeMajority(Master master, Duration requested) {
-		if (!this.stopped && this.lease.isValid() && !(this.round.replies().of(master) instanceof Granted)) {
+		if (!this.stopped && !this.lease.isLost() && !(this.round.replies().of(master) instanceof Granted)) {
 			this.round.repair(master, requested);
 		}
 	}
@@ -283,7 +285,7 @@ final class LeaseKeeper {
 	}
 
 	// runs on any thread
-	synchronized void deferRelease(CompletionStage<?> work) {
+	void deferRelease(CompletionStage<?> work) {
 		this.pendingWork = this.pendingWork.runAfterBoth(work.handle((result, failure) -> null), () -> {
 		});
 	}

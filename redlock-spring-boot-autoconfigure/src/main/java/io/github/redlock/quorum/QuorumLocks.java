@@ -230,7 +230,7 @@ public final class QuorumLocks implements AutoCloseable {
 	// names the owners, since the lock may change hands before the request arrives
 	private CompletableFuture<Integer> breakLock(String key, Map<Master, String> found) {
 		List<String> owners = List.copyOf(found.values());
-		this.context.revoke(key, owners);
+		this.context.callers().first(key).ifPresent((caller) -> caller.revoke(owners));
 		// a master counts even if the holder's own release has removed the lock first
 		QuorumCall call = new QuorumCall(this.quorum, (master, answer) -> master.breakLock(key, owners,
 				(removed) -> answer.accept((removed != null) ? removed || found.containsKey(master) : null)));

@@ -197,6 +197,28 @@ class AtLeastTests {
 	}
 
 	@Test
+	void restoresTheLockOnAMasterThatHasMissedItWhileAnotherOneIsDown() {
+		this.world.addFastMasters();
+		this.world.crashFastMaster();
+		this.world.process().acquire(List.of("a"), OPTIONS.withAtLeast(Duration.ofHours(1))).close();
+		this.world.crashOtherFastMasterInstead();
+		this.world.run(PausedWorld.LEASE);
+		assertThat(this.world.holderOnFastMaster("a")).isNotNull().isEqualTo(this.world.holder("a"));
+	}
+
+	@Test
+	void releasesTheLockIfANewMaximumElapsesBeforeItIsConfirmed() {
+		Lease lease = this.client.lock("a").acquire();
+		this.world.delayConfirmationOfRenewals(Duration.ofMillis(20));
+		assertThatExceptionOfType(QuorumUnavailableException.class)
+			.isThrownBy(() -> lease.holdBetween(Duration.ZERO, SOON));
+		this.world.pauseAt(1, SOON);
+		this.world.run(SOON.multipliedBy(2));
+		assertThat(lease.isLost()).isTrue();
+		assertThat(this.world.holder("a")).isNull();
+	}
+
+	@Test
 	void doesNotRestoreALockThatAnOperatorHasBroken() {
 		this.client.lock("a").atLeast(PausedWorld.LEASE.multipliedBy(100)).acquire().close();
 		this.locks.breakLock("a");

@@ -107,6 +107,16 @@ class DeferredReleaseTests {
 	}
 
 	@Test
+	void hasNoEffectOnAClosedLeaseWhoseReleaseHasYetToBegin() {
+		Lease lease = acquire(this.process).join();
+		this.world.whileLoopIsBusy(this.process, () -> {
+			lease.closeAsync();
+			lease.deferRelease(this.work);
+		});
+		assertThat(this.world.holder("a")).isNull();
+	}
+
+	@Test
 	void timeOfTheWorkCountsTowardsTheMinimumHoldTime() {
 		Duration atLeast = Duration.ofSeconds(3);
 		Lease lease = this.process.acquireAsync(List.of("a"), OPTIONS.withAtLeast(atLeast)).join();

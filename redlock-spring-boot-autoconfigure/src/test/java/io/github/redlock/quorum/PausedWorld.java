@@ -102,7 +102,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 
 	private boolean losesRenewals;
 
-	private boolean fastMasterCrashed;
+	private @Nullable LockTable crashedMaster;
 
 	private int requests;
 
@@ -191,11 +191,11 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	 * Give the processes that start from now on two more masters, which are never slow.
 	 */
 	void addFastMasters() {
-		for (boolean mayCrash : List.of(true, false)) {
+		for (int i = 0; i < 2; i++) {
 			LockTable own = table();
 			this.fastTables.add(own);
 			this.fastMasters.add(node((proxy, method, arguments) -> {
-				boolean fails = mayCrash && this.fastMasterCrashed && method.getReturnType() == CompletionStage.class;
+				boolean fails = own == this.crashedMaster && method.getReturnType() == CompletionStage.class;
 				return fails ? CompletableFuture.failedStage(new IllegalStateException("crashed"))
 						: execute(own, proxy, method, arguments);
 			}));
@@ -203,7 +203,24 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	}
 
 	void crashFastMaster() {
-		this.fastMasterCrashed = true;
+		this.crashedMaster = this.fastTables.get(0);
+	}
+
+	void crashOtherFastMasterInstead() {
+		this.crashedMaster = this.fastTables.get(1);
+	}
+
+	@Nullable String holderOnFastMaster(String key) {
+		return this.fastTables.get(0).holder(key);
+	}
+
+	/**
+	 * Make calls while the event loop of a process is busy, so that their tasks pile up.
+	 * @param process the process
+	 * @param calls the calls
+	 */
+	void whileLoopIsBusy(QuorumLocks process, Runnable calls) {
+		CompletableFuture.runAsync(calls, this.processes.get(process).loop()).join();
 	}
 
 	/**

@@ -63,17 +63,15 @@ public record Grant(Round round, Moment start, long token, Moment validSince, Du
 	 * stays the same; only the token changes.
 	 * @param atLeast how long the masters must keep the lock from now on
 	 * @return the grant, or none if the masters must be asked, because no token is left,
-	 * too little or too much time remains, the leases differ, or the batch has ended
+	 * too little time remains, the leases differ, or the batch has ended
 	 */
 	public Optional<Grant> next(Duration lease, Duration atLeast, Moment now) {
 		boolean batchEnded = this.token == this.round.lastToken()
 				|| this.round.start().until(now).compareTo(MAX_BATCH_DURATION) >= 0;
 		Duration consumed = this.round.validity().minus(remainingAt(now));
-		boolean sameLease = lease.equals(this.round.request().lease());
-		boolean remainingFits = !consumed.isNegative()
-				&& consumed.compareTo(Durations.divide(lease, CONSUMED_DIVISOR)) <= 0
+		boolean enoughRemains = consumed.compareTo(Durations.divide(lease, CONSUMED_DIVISOR)) <= 0
 				&& lease.minus(consumed).compareTo(atLeast) >= 0;
-		return (!batchEnded && sameLease && remainingFits)
+		return (!batchEnded && this.round.hasLease(lease) && enoughRemains)
 				? Optional.of(new Grant(this.round, now, this.token + 1, this.validSince, this.validity))
 				: Optional.empty();
 	}

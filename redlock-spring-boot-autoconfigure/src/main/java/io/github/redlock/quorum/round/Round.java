@@ -74,6 +74,9 @@ public final class Round {
 	/** The last fencing token that the masters have allocated, once they have granted. */
 	private long lastToken;
 
+	/** Whether the masters may keep the lock for longer than the requested lease. */
+	private boolean prolonged;
+
 	/**
 	 * Create a round.
 	 * @param start when the lease begins, read before the proposal was chosen
@@ -243,6 +246,20 @@ public final class Round {
 	 */
 	public CompletableFuture<AcquireReply> repair(Master master, Duration lease) {
 		return claim(master).repair(lease, this.lastToken);
+	}
+
+	/**
+	 * Record that the masters are asked to extend the lock, whether or not they confirm.
+	 */
+	public void recordRenewal(Duration lease) {
+		this.prolonged |= lease.compareTo(this.request.lease()) > 0;
+	}
+
+	/**
+	 * Return whether the lock was requested for a lease, and never for a longer one.
+	 */
+	boolean hasLease(Duration lease) {
+		return !this.prolonged && lease.equals(this.request.lease());
 	}
 
 	private Claim claim(Master master) {
