@@ -165,6 +165,11 @@ final class ReentrantLeases {
 		if (hold == null) {
 			throw rejectRelease(holder);
 		}
+		return countDown(holder, hold);
+	}
+
+	// called while synchronized on this
+	private @Nullable Lease countDown(Holder holder, Hold hold) {
 		hold.count--;
 		if (hold.count > 0) {
 			return null;
@@ -177,8 +182,8 @@ final class ReentrantLeases {
 	private void releaseUnreported(Holder holder, Lease lease) {
 		boolean last;
 		synchronized (this) {
-			Hold hold = this.holds.get(holder);
-			last = (hold != null && hold.lease == lease && lease.isValid() && release(holder) != null);
+			Hold hold = validHold(holder);
+			last = (hold != null && hold.lease == lease && countDown(holder, hold) != null);
 		}
 		if (last) {
 			lease.close();
@@ -372,6 +377,8 @@ final class ReentrantLeases {
 			if (successful.isEmpty()) {
 				lease.close();
 			}
+			// none of them may time out while the callbacks of another one run
+			successful.forEach(Attempt::end);
 			for (Attempt<?> attempt : successful) {
 				if (!attempt.complete(true)) {
 					releaseUnreported(attempt.holder, lease);

@@ -506,6 +506,23 @@ class RedissonRedLocksTests {
 	}
 
 	@Test
+	void attemptOfTheSameThreadCannotTimeOutDuringTheCallbackOfAnother() {
+		RLock lock = new RedissonRedLocks(this.redLock, this.quorum).get(this.name);
+		Lease held = this.redLock.lock(this.name).acquire();
+		CompletionStage<Void> first = lock.lockAsync(OTHER_THREAD)
+			.thenRun(() -> await()
+				.until(() -> this.quorum.waiting().stream().noneMatch((each) -> each.keys().contains(this.name))));
+		RFuture<Boolean> second = lock.tryLockAsync(60, -1, TimeUnit.SECONDS, OTHER_THREAD);
+		held.close();
+		assertThat(first).succeedsWithin(Duration.ofSeconds(20));
+		assertThat(second.toCompletableFuture()).succeedsWithin(Duration.ofSeconds(5)).isEqualTo(true);
+		lock.unlockAsync(OTHER_THREAD)
+			.thenCompose((once) -> lock.unlockAsync(OTHER_THREAD))
+			.toCompletableFuture()
+			.join();
+	}
+
+	@Test
 	void forgetsLocksThatAreNoLongerHeld() throws Exception {
 		ReentrantLeases threads = new ReentrantLeases();
 		for (int i = 0; i < 300; i++) {
