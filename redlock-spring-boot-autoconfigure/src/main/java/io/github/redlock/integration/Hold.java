@@ -120,7 +120,7 @@ final class Hold {
 	synchronized void interruptOnce() {
 		if (!this.ended && !this.lossReported) {
 			this.lossReported = true;
-			this.interrupted = !this.thread.isInterrupted();
+			this.interrupted |= !this.thread.isInterrupted();
 			this.thread.interrupt();
 		}
 	}
