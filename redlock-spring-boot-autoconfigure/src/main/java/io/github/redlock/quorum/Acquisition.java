@@ -143,7 +143,7 @@ final class Acquisition implements Contender.Caller {
 
 	private void enterQueues() {
 		this.context.callers().enter(this);
-		if (this.context.callers().isFirst(this)) {
+		if (this.context.callers().isFirstForAllKeys(this)) {
 			this.contender.begin();
 		}
 		else if (this.options.waitFor().isZero()) {
@@ -172,8 +172,8 @@ final class Acquisition implements Contender.Caller {
 
 	private CompletableFuture<?> askCallersAhead() {
 		List<Acquisition> firsts = this.context.firstCallers(this.keys).toList();
-		if (!firsts.stream().allMatch(this.context.callers()::isFirst)) {
-			// one of the keys may be free, and waiting would block it
+		if (!firsts.stream().allMatch(this.context.callers()::isFirstForAllKeys)) {
+			// one of them is queued for another key, so waiting might block a free one
 			return Futures.done();
 		}
 		Round lost = this.context.lostRoundOn(this.keys).orElse(null);
@@ -181,12 +181,13 @@ final class Acquisition implements Contender.Caller {
 			return lost.holderResolved();
 		}
 		firsts.forEach((first) -> first.contender.hurryFirstRound());
+		// complete at once if one of them holds the lock
 		return CompletableFuture
 			.anyOf(firsts.stream().map((first) -> first.explained).toArray(CompletableFuture[]::new));
 	}
 
 	private void giveUpIfStillBehind() {
-		if (!this.doneWaiting && !this.context.callers().isFirst(this)) {
+		if (!this.doneWaiting && !this.context.callers().isFirstForAllKeys(this)) {
 			this.context.lostRoundOn(this.keys)
 				.ifPresentOrElse(this::giveUp, () -> fail(LockFailures.busyHere(this.keys, elapsed(), this.context)));
 		}

@@ -336,24 +336,24 @@ final class HeldLease implements Lease {
 	 * Release the lock of an unused lease without waiting for {@code atLeast}.
 	 */
 	void discard() {
-		closeAndRetainFor(Duration.ZERO);
+		beginClose(false);
 	}
 
 	// unlike closeAsync, the future completes on the event loop
 	CompletableFuture<Void> beginClose() {
-		return closeAndRetainFor(this.delivered ? this.options.atLeast().minus(heldByMonotonicClock()) : Duration.ZERO);
+		return beginClose(this.delivered);
 	}
 
-	private CompletableFuture<Void> closeAndRetainFor(Duration minimum) {
+	private CompletableFuture<Void> beginClose(boolean used) {
 		if (!isValid()) {
 			lose();
 		}
 		if (!end(State.CLOSED)) {
 			boolean leftToExpire = this.shutDown && this.delivered;
-			return (this.state == State.LOST && !leftToExpire) ? release(minimum) : Futures.done();
+			return (this.state == State.LOST && !leftToExpire) ? release(used) : Futures.done();
 		}
 		try {
-			return release(minimum);
+			return release(used);
 		}
 		finally {
 			this.ended.complete(null);
@@ -362,7 +362,8 @@ final class HeldLease implements Lease {
 		}
 	}
 
-	private CompletableFuture<Void> release(Duration minimum) {
+	private CompletableFuture<Void> release(boolean used) {
+		Duration minimum = used ? this.options.atLeast().minus(heldByMonotonicClock()) : Duration.ZERO;
 		return this.quorum.loop().submitRelease(() -> this.keeper.release(minimum));
 	}
 

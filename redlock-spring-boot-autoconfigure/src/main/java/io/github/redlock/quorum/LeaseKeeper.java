@@ -162,7 +162,7 @@ final class LeaseKeeper {
 		if (this.stopped || validity.compareTo(Duration.ZERO) <= 0) {
 			return CompletableFuture.completedFuture(false);
 		}
-		this.round.recordRenewal(request.lease());
+		this.round.markRenewed();
 		QuorumCall call = extend(request);
 		// late answers count, too: the validity starts with the request
 		call.agreed().thenRun(() -> {
@@ -179,9 +179,8 @@ final class LeaseKeeper {
 			this.quorum.renewalLogger().succeeded();
 		}
 		else if (call.isRefused()) {
+			stop();
 			this.lease.lose();
-			// a closed lease cannot be lost, but its lock must not be passed on either
-			lost();
 		}
 		else if (call.yes() > 0) {
 			call.handleRefusals((master) -> completeMajority(master, requested));

@@ -60,8 +60,7 @@ class PassingOnTests {
 	}
 
 	@Test
-	void passesOnALockThatWasRenewed() {
-		this.holder.renew();
+	void passesOnALockThatIsUnchanged() {
 		this.holder.close();
 		assertThat(this.successor).isCompleted();
 		assertThat(this.world.holder("a")).isEqualTo(this.owner);
@@ -76,6 +75,14 @@ class PassingOnTests {
 		this.holder.closeAsync();
 		this.world.run(MOMENT);
 		work.complete(null);
+		assertHasALockOfItsOwn(this.successor);
+	}
+
+	@Test
+	void doesNotPassOnALockWhoseRenewalIsAboutToBeRefused() {
+		this.world.forgetLock("a");
+		beginRenewal(LEASE);
+		this.holder.closeAsync();
 		assertHasALockOfItsOwn(this.successor);
 	}
 

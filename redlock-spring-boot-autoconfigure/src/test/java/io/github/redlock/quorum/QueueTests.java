@@ -393,7 +393,7 @@ class QueueTests implements InvocationHandler, Clocks {
 			attempts.add(singleAttempt(locks));
 		};
 		this.nanos += LEASE.toNanos();
-		((HeldLease) lease).loseIfExpired();
+		((HeldLease) lease).lose();
 		assertThat(attempts).singleElement().satisfies((attempt) -> assertThat(attempt).isCompleted());
 	}
 

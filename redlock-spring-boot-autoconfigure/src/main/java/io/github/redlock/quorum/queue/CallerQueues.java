@@ -56,7 +56,7 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 			this.queues.computeIfPresent(key,
 					(same, queue) -> (queue.remove(caller) && queue.isEmpty()) ? null : queue);
 			C first = at(key, 0);
-			if (wasFirst && first != null && isFirst(first)) {
+			if (wasFirst && first != null && isFirstForAllKeys(first)) {
 				next.add(first);
 			}
 		}
@@ -66,7 +66,7 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 	/**
 	 * Return whether a caller is the first in all of its queues.
 	 */
-	public boolean isFirst(C caller) {
+	public boolean isFirstForAllKeys(C caller) {
 		return caller.keys().stream().allMatch((key) -> at(key, 0) == caller);
 	}
 

@@ -62,16 +62,17 @@ public record Grant(Round round, Moment start, long token, Moment validSince, Du
 	 * Create the grant for the next caller in this process. For the masters the lock
 	 * stays the same; only the token changes.
 	 * @param atLeast how long the masters must keep the lock from now on
-	 * @return the grant, or none if the masters must be asked, because no token is left,
-	 * too little time remains, the leases differ, or the batch has ended
+	 * @return the grant, or none if the masters must be asked, because the batch has
+	 * ended, the lease may differ, or too little of it remains
 	 */
 	public Optional<Grant> next(Duration lease, Duration atLeast, Moment now) {
-		boolean batchEnded = this.token == this.round.lastToken()
-				|| this.round.start().until(now).compareTo(MAX_BATCH_DURATION) >= 0;
-		Duration consumed = this.round.validity().minus(remainingAt(now));
-		boolean enoughRemains = consumed.compareTo(Durations.divide(lease, CONSUMED_DIVISOR)) <= 0
-				&& lease.minus(consumed).compareTo(atLeast) >= 0;
-		return (!batchEnded && this.round.hasLease(lease) && enoughRemains)
+		Duration age = this.round.start().until(now);
+		boolean batchEnded = this.token == this.round.lastToken() || age.compareTo(MAX_BATCH_DURATION) >= 0;
+		// a renewal may have prolonged the lock, or be about to reveal its loss
+		boolean sameLease = lease.equals(this.round.request().lease()) && !this.round.isRenewed();
+		boolean enoughRemains = age.compareTo(Durations.divide(lease, CONSUMED_DIVISOR)) <= 0
+				&& lease.minus(age).compareTo(atLeast) >= 0;
+		return (!batchEnded && sameLease && enoughRemains)
 				? Optional.of(new Grant(this.round, now, this.token + 1, this.validSince, this.validity))
 				: Optional.empty();
 	}

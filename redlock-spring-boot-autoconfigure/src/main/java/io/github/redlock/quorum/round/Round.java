@@ -74,8 +74,7 @@ public final class Round {
 	/** The last fencing token that the masters have allocated, once they have granted. */
 	private long lastToken;
 
-	/** Whether the masters may keep the lock for longer than the requested lease. */
-	private boolean prolonged;
+	private boolean renewed;
 
 	/**
 	 * Create a round.
@@ -251,15 +250,12 @@ public final class Round {
 	/**
 	 * Record that the masters are asked to extend the lock, whether or not they confirm.
 	 */
-	public void recordRenewal(Duration lease) {
-		this.prolonged |= lease.compareTo(this.request.lease()) > 0;
+	public void markRenewed() {
+		this.renewed = true;
 	}
 
-	/**
-	 * Return whether the lock was requested for a lease, and never for a longer one.
-	 */
-	boolean hasLease(Duration lease) {
-		return !this.prolonged && lease.equals(this.request.lease());
+	boolean isRenewed() {
+		return this.renewed;
 	}
 
 	private Claim claim(Master master) {
