@@ -118,6 +118,7 @@ final class Habits {
 			case CALM, MIXED -> 1 + few;
 			case DISTANT -> 1 + 2 * few;
 			case CROWDED -> CROWD * (2 + few);
+			case CHANGING_LEASES -> 3 + few;
 			case LOADED -> LOAD;
 			default -> 2 + few;
 		};
@@ -125,7 +126,7 @@ final class Habits {
 
 	List<String> keys() {
 		return switch (this.setting) {
-			case FAST_MASTERS, CROWDED, CALM, DISTANT -> KEYS.subList(0, 1);
+			case FAST_MASTERS, CROWDED, CHANGING_LEASES, CALM, DISTANT -> KEYS.subList(0, 1);
 			case LOADED -> List.of("unique-" + this.uniqueKeys++);
 			case MIXED -> this.world.chance(0.3) ? KEYS : anyKey();
 			default -> this.world.chance(0.1) ? KEYS : anyKey();
@@ -144,6 +145,7 @@ final class Habits {
 	LockOptions options() {
 		return switch (this.setting) {
 			case CROWDED -> new LockOptions(this.crowdLease, LONG_WAIT);
+			case CHANGING_LEASES -> new LockOptions(this.crowdLease, LONG_WAIT).withRenew(this.world.chance(0.5));
 			case LOADED -> new LockOptions(LEASES.get(1), LONG_WAIT);
 			case DISTANT -> new LockOptions(LEASES.get(2), LONG_WAIT);
 			case CALM -> new LockOptions(LEASES.get(2), LONG_WAIT, true, calmAtLeast(), null, null);
@@ -176,6 +178,7 @@ final class Habits {
 			case CALM -> this.world.between(this.calmHold / 2, this.calmHold);
 			case DISTANT -> this.world.between(0, 2 * MILLIS);
 			case CROWDED -> this.world.between(0, 20 * MILLIS);
+			case CHANGING_LEASES -> this.world.between(0, this.world.chance(0.05) ? 1000 * MILLIS : 10 * MILLIS);
 			case MIXED -> this.world.between(0, this.world.chance(0.2) ? 200 * MILLIS : 5 * MILLIS);
 			case LOADED -> this.world.between(0, this.world.chance(0.02) ? 3 * lease.toNanos() : MILLIS);
 			default -> this.world.between(0, this.world.chance(0.2) ? 2 * lease.toNanos() : 20 * MILLIS);
@@ -188,7 +191,7 @@ final class Habits {
 	 */
 	long rest() {
 		return switch (this.setting) {
-			case CROWDED, CALM, DISTANT, MIXED, LOADED -> this.world.between(0, MILLIS);
+			case CROWDED, CHANGING_LEASES, CALM, DISTANT, MIXED, LOADED -> this.world.between(0, MILLIS);
 			default -> this.world.between(0, 50 * MILLIS);
 		};
 	}
@@ -215,6 +218,14 @@ final class Habits {
 		QuorumSettings usual = Simulation.SETTINGS;
 		return (distance < REMOTE) ? usual : new QuorumSettings(Duration.ofNanos(4 * REMOTE), usual.retryMinDelay(),
 				usual.retryMaxDelay(), usual.maxLease());
+	}
+
+	/**
+	 * Decide whether a holder changes its lease, or does so once more.
+	 * @return whether to change it
+	 */
+	boolean changeLease() {
+		return this.setting == Setting.CHANGING_LEASES && this.world.chance(0.3);
 	}
 
 	/**

@@ -33,6 +33,7 @@ import io.github.redlock.quorum.Simulation.Setting;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.round.QuorumSettings;
 import io.github.redlock.quorum.round.Round;
+import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.Futures;
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +83,9 @@ final class Promises {
 	 * When the masters last received a request to grant or extend the lock of an owner.
 	 */
 	private final Map<String, Long> asked = new HashMap<>();
+
+	/** The longest lease that was requested for an owner. */
+	private final Map<String, Duration> longestLeases = new HashMap<>();
 
 	private final Map<String, Abandoned> abandoned = new HashMap<>();
 
@@ -372,6 +376,7 @@ final class Promises {
 
 	void requests(SimulatedClient client, LockRequest request) {
 		this.asked.put(request.owner(), client.trueTime());
+		this.longestLeases.merge(request.owner(), request.lease(), Durations::max);
 		if (checksOrder()) {
 			this.processes.put(request.process(), client);
 		}
@@ -411,6 +416,9 @@ final class Promises {
 		boolean misjudged = client.mayMisjudge(lease);
 		require(lease.isValid() && (misjudged || age < request.lease().toNanos()),
 				"a lease was returned without validity (S2)");
+		Duration longest = request.lease().plus(Habits.settings(client.distance()).nodeTimeout());
+		require(this.longestLeases.getOrDefault(request.owner(), longest).compareTo(longest) <= 0,
+				"a lock was passed on that the masters may keep for longer than its lease");
 		for (String key : lease.keys()) {
 			NavigableSet<Long> earlier = this.tokens.computeIfAbsent(key, (absent) -> new TreeSet<>());
 			long greatest = earlier.isEmpty() ? 0 : earlier.last();

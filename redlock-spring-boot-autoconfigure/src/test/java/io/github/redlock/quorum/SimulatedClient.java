@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 import io.github.redlock.Lease;
+import io.github.redlock.RedLockException;
 import io.github.redlock.RedLockListener;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.round.Quorum;
@@ -458,10 +459,43 @@ final class SimulatedClient implements Clocks, Timer {
 			}
 			else {
 				promises().granted(this, (HeldLease) lease);
-				after(habits.work(options.lease()), () -> close(caller, (HeldLease) lease, options.atLeast()));
+				long work = habits.work(options.lease());
+				after(work, () -> close(caller, (HeldLease) lease, options.atLeast()));
+				while (habits.changeLease()) {
+					// sometimes after the lease was closed
+					after(this.world.between(0, work + MILLIS), () -> change(lease));
+				}
 			}
 			this.runs = ran;
 		});
+	}
+
+	private void change(Lease lease) {
+		Duration length = Habits.LEASES.get(this.world.random.nextInt(Habits.LEASES.size()));
+		switch (this.world.random.nextInt(4)) {
+			case 0 -> withoutAwaitingReplies(() -> lease.renew(length));
+			case 1 -> withoutAwaitingReplies(() -> lease.holdBetween(Duration.ZERO, length.dividedBy(10)));
+			case 2 -> withoutAwaitingReplies(() -> lease.holdBetween(length.dividedBy(5), length));
+			default -> {
+				CompletableFuture<Void> work = new CompletableFuture<>();
+				lease.deferRelease(work);
+				after(this.world.between(0, 50 * MILLIS), () -> work.complete(null));
+			}
+		}
+	}
+
+	// the simulation has only one thread, which must not block
+	private void withoutAwaitingReplies(Runnable renewal) {
+		Thread.currentThread().interrupt();
+		try {
+			renewal.run();
+		}
+		catch (RedLockException ex) {
+			promises().require(ex.getCause() == null, "a renewal has failed: " + ex.getCause());
+		}
+		finally {
+			Thread.interrupted();
+		}
 	}
 
 	private static LockOptions withLongerWait(LockOptions options) {

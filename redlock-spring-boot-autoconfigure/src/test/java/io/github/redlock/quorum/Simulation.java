@@ -170,7 +170,8 @@ final class Simulation {
 			this.faults.disturbOnly(this.clients.subList(0, Math.max(1, this.clients.size() - 2)));
 			new ForeignContender(this.world, this, this.masters).work();
 		}
-		if (this.setting == Setting.BROKEN_LOCKS) {
+		if (this.setting == Setting.BROKEN_LOCKS
+				|| (this.setting == Setting.CHANGING_LEASES && this.world.chance(0.5))) {
 			this.clients.forEach(SimulatedClient::breakLocks);
 		}
 		long end = this.world.now() + busyTime();
@@ -259,6 +260,12 @@ final class Simulation {
 
 		/** Many callers always contend for one key, and hold it briefly. */
 		CROWDED,
+
+		/**
+		 * Holders in batches change their lease or their hold times, or defer their
+		 * release. In half of the schedules, an operator also breaks locks.
+		 */
+		CHANGING_LEASES,
 
 		/** Nothing fails, so that hardly any acquisition fails. */
 		CALM,

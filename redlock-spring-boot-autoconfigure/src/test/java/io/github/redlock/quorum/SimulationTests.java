@@ -147,6 +147,11 @@ class SimulationTests {
 		run(Setting.BROKEN_LOCKS);
 	}
 
+	@Test
+	void holdersMayChangeTheirLeasesWithinABatch() {
+		run(Setting.CHANGING_LEASES);
+	}
+
 	@ParameterizedTest
 	@EnumSource(mode = Mode.EXCLUDE, names = { "TOKEN_WITHOUT_HOLDER_CHECK", "TOKEN_WITHOUT_BOUND" })
 	void findsThePlantedBug(PlantedBug bug) {
