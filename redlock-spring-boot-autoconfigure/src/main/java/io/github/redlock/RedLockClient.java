@@ -178,7 +178,9 @@ public interface RedLockClient {
 		 * Cancelling the future before the task starts cancels the acquisition, and
 		 * leaves nothing on the masters. Cancelling it later cancels the stage that the
 		 * task returned, and releases the lock. Work that ignores the cancellation should
-		 * {@linkplain Lease#deferRelease defer the release}.
+		 * {@linkplain Lease#deferRelease defer the release}. A stage that cannot be
+		 * cancelled, such as a {@linkplain CompletableFuture#minimalCompletionStage()
+		 * minimal} one, keeps the lock until it completes.
 		 * @param <T> the type of the result
 		 * @param task the task, which receives its lease and must not return
 		 * {@code null}. The lease is {@linkplain Lease#current() current} until the task
