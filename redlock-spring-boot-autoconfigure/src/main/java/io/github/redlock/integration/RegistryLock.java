@@ -227,7 +227,7 @@ public class RegistryLock implements Lock {
 	 * @param hold the hold of this thread
 	 * @param ttl how long to hold the lock from now on, or {@code null} for as long as
 	 * the last time
-	 * @return {@code false} if the lock was lost, which interrupts this thread once
+	 * @return {@code false} if the lock was lost, which has interrupted this thread
 	 */
 	private boolean reenter(Hold hold, @Nullable Duration ttl) {
 		try {
