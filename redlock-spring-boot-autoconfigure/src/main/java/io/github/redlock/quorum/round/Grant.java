@@ -67,12 +67,13 @@ public record Grant(Round round, Moment start, long token, Moment validSince, Du
 	 */
 	public Optional<Grant> next(Duration lease, Duration atLeast, Moment now) {
 		Duration age = this.round.start().until(now);
+		// a round that expected no batch has only one token
 		boolean batchEnded = this.token == this.round.lastToken() || age.compareTo(MAX_BATCH_DURATION) >= 0;
 		// a renewal may have prolonged the lock, or be about to reveal its loss
-		boolean sameLease = lease.equals(this.round.request().lease()) && !this.round.isRenewed();
+		boolean asRequested = lease.equals(this.round.request().lease()) && !this.round.isRenewed();
 		boolean enoughRemains = age.compareTo(Durations.divide(lease, CONSUMED_DIVISOR)) <= 0
 				&& lease.minus(age).compareTo(atLeast) >= 0;
-		return (!batchEnded && sameLease && enoughRemains)
+		return (!batchEnded && asRequested && enoughRemains)
 				? Optional.of(new Grant(this.round, now, this.token + 1, this.validSince, this.validity))
 				: Optional.empty();
 	}
