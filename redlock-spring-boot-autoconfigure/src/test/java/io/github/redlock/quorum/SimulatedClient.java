@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 import io.github.redlock.Lease;
+import io.github.redlock.LeaseLostException;
 import io.github.redlock.RedLockException;
 import io.github.redlock.RedLockListener;
 import io.github.redlock.quorum.master.LockRequest;
@@ -473,9 +474,9 @@ final class SimulatedClient implements Clocks, Timer {
 	private void change(Lease lease) {
 		Duration length = Habits.LEASES.get(this.world.random.nextInt(Habits.LEASES.size()));
 		switch (this.world.random.nextInt(4)) {
-			case 0 -> withoutAwaitingReplies(() -> lease.renew(length));
-			case 1 -> withoutAwaitingReplies(() -> lease.holdBetween(Duration.ZERO, length.dividedBy(10)));
-			case 2 -> withoutAwaitingReplies(() -> lease.holdBetween(length.dividedBy(5), length));
+			case 0 -> withoutAwaitingReplies(lease, () -> lease.renew(length));
+			case 1 -> withoutAwaitingReplies(lease, () -> lease.holdBetween(Duration.ZERO, length.dividedBy(10)));
+			case 2 -> withoutAwaitingReplies(lease, () -> lease.holdBetween(length.dividedBy(5), length));
 			default -> {
 				CompletableFuture<Void> work = new CompletableFuture<>();
 				lease.deferRelease(work);
@@ -485,13 +486,15 @@ final class SimulatedClient implements Clocks, Timer {
 	}
 
 	// the simulation has only one thread, which must not block
-	private void withoutAwaitingReplies(Runnable renewal) {
+	private void withoutAwaitingReplies(Lease lease, Runnable renewal) {
 		Thread.currentThread().interrupt();
 		try {
 			renewal.run();
 		}
 		catch (RedLockException ex) {
 			promises().require(ex.getCause() == null, "a renewal has failed: " + ex.getCause());
+			promises().require(!(ex instanceof LeaseLostException) || !lease.isValid(),
+					"a renewal has reported the loss of a valid lease (S7)");
 		}
 		finally {
 			Thread.interrupted();
