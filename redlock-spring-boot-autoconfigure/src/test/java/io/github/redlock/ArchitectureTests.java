@@ -96,6 +96,17 @@ class ArchitectureTests {
 	}
 
 	@Test
+	void supportDependsOnlyOnTheJdk() {
+		ArchRuleDefinition.classes()
+			.that()
+			.resideInAPackage(ROOT + ".support")
+			.should()
+			.onlyDependOnClassesThat()
+			.resideInAnyPackage(ROOT + ".support", "java..", "org.jspecify..")
+			.check(CLASSES);
+	}
+
+	@Test
 	void interceptorAndAutoConfigurationDoNotDependOnRedisson() {
 		ArchRuleDefinition.classes()
 			.that()

@@ -17,10 +17,10 @@
 package io.github.redlock.integration;
 
 import java.time.Duration;
-import java.util.Collection;
 
 import io.github.redlock.Lease;
 import io.github.redlock.RedLockException;
+import io.github.redlock.support.LossInterrupt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +34,7 @@ final class Hold {
 
 	private final Lease lease;
 
-	private final Thread thread = Thread.currentThread();
+	private final LossInterrupt interrupt;
 
 	/** How long the last request keeps the lock. */
 	private volatile @Nullable Duration ttl;
@@ -42,24 +42,15 @@ final class Hold {
 	/** The hold count. Only used by this thread. */
 	private int count = 1;
 
-	// guarded by this
-	private boolean lossReported;
-
-	/** Whether the loss has set the interrupt flag, rather than found it set. */
-	// guarded by this
-	private boolean interrupted;
-
-	// guarded by this
-	private boolean ended;
-
 	/**
-	 * Create a hold of the current thread.
+	 * Create a hold of the current thread, which must {@link #end()} it.
 	 * @param lease the lease
 	 * @param ttl how long the lock is held unless it is renewed, or {@code null} for no
 	 * limit
 	 */
 	Hold(Lease lease, @Nullable Duration ttl) {
 		this.lease = lease;
+		this.interrupt = LossInterrupt.begin();
 		this.ttl = ttl;
 	}
 
@@ -117,37 +108,17 @@ final class Hold {
 		return this.count == 0;
 	}
 
-	synchronized void interruptOnce() {
-		if (!this.ended && !this.lossReported) {
-			this.lossReported = true;
-			this.interrupted |= !this.thread.isInterrupted();
-			this.thread.interrupt();
-		}
-	}
-
-	// the loss of this lock may have shared the flag with that of another one
-	private synchronized void interruptAgainIfLost() {
-		if (this.lossReported) {
-			this.lossReported = false;
-			interruptOnce();
-		}
-	}
-
-	private synchronized boolean endInterrupt() {
-		this.ended = true;
-		return this.interrupted && Thread.interrupted();
+	void interruptOnce() {
+		this.interrupt.interrupt();
 	}
 
 	/**
 	 * Release the lock, and clear an interrupt that was caused by its loss alone. A lost
 	 * lock is left to expire, since the caller may still have to stop its work.
-	 * @param others the remaining holds of all threads
 	 * @return {@code false} if the lock was lost
 	 */
-	boolean end(Collection<Hold> others) {
-		if (endInterrupt()) {
-			others.stream().filter((other) -> other.thread == this.thread).forEach(Hold::interruptAgainIfLost);
-		}
+	boolean end() {
+		this.interrupt.end();
 		boolean held = this.lease.isValid();
 		if (held) {
 			this.lease.close();

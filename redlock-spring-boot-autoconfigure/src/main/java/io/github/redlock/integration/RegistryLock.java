@@ -290,7 +290,7 @@ public class RegistryLock implements Lock {
 
 	private boolean end(Hold hold) {
 		this.registry.holds().remove(holdKey());
-		return hold.end(this.registry.holds().values());
+		return hold.end();
 	}
 
 	@Override

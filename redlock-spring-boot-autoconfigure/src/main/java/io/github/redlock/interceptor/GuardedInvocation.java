@@ -25,6 +25,7 @@ import io.github.redlock.Lease;
 import io.github.redlock.LeaseLostException;
 import io.github.redlock.LeaseScope;
 import io.github.redlock.RedLockClient.LockSpec;
+import io.github.redlock.support.LossInterrupt;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -17,7 +17,6 @@
 package io.github.redlock.integration;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -26,11 +25,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 
 import io.github.redlock.Lease;
+import io.github.redlock.LeaseLostException;
 import io.github.redlock.LockBusyException;
 import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.RedLockClient;
 import io.github.redlock.RedLockClient.LockSpec;
 import io.github.redlock.RedLockListener;
+import io.github.redlock.RedLocked;
 import io.github.redlock.autoconfigure.MasterProbe;
 import io.github.redlock.autoconfigure.RedLockAutoConfiguration;
 import io.github.redlock.quorum.QuorumLocks;
@@ -39,12 +40,15 @@ import io.github.redlock.test.RedisMaster;
 import io.github.redlock.test.RedisMasters;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.integration.support.locks.DistributedLock;
 
@@ -335,21 +339,40 @@ class RedLockRegistryTests {
 		lock.unlock();
 	}
 
-	@Test
-	void threadStaysInterruptedUntilItHasUnlockedAllLostLocks() {
-		RegistryLock outer = this.registry.obtain("outer");
-		RegistryLock inner = this.registry.obtain("inner");
-		outer.lock();
-		inner.lock();
-		for (String key : List.of(this.registryKey + ":inner", this.registryKey + ":outer")) {
-			this.context.getBean(QuorumLocks.class).breakLock(key).join();
-			// the notification of the loss may still be on its way
-			this.registry.holds().get(new RedLockRegistry.HoldKey(key, Thread.currentThread())).interruptOnce();
-		}
-		assertThatIllegalStateException().isThrownBy(inner::unlock).withMessageContaining("was lost");
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void threadStaysInterruptedUntilItHasUnlockedAllLostLocks(boolean sameRegistry) {
+		Lock first = this.registry.obtain("first");
+		Lock second = (sameRegistry ? this.registry : this.other).obtain("second");
+		first.lock();
+		second.lock();
+		lose(first, "first");
+		lose(second, "second");
+		assertThatIllegalStateException().isThrownBy(first::unlock).withMessageContaining("was lost");
 		assertThat(Thread.currentThread().isInterrupted()).isTrue();
-		assertThatIllegalStateException().isThrownBy(outer::unlock).withMessageContaining("was lost");
+		assertThatIllegalStateException().isThrownBy(second::unlock).withMessageContaining("was lost");
 		assertThat(Thread.currentThread().isInterrupted()).isFalse();
+	}
+
+	@Test
+	void threadStaysInterruptedAfterAnAnnotatedMethodHasLostItsLockToo() {
+		Lock lock = this.registry.obtain("7");
+		lock.lock();
+		Job job = this.context.getBean(Job.class);
+		assertThatExceptionOfType(LeaseLostException.class).isThrownBy(() -> job.run(() -> {
+			this.context.getBean(QuorumLocks.class).breakLock("job").join();
+			awaitInterrupt();
+			lose(lock, "7");
+		}));
+		assertThat(Thread.currentThread().isInterrupted()).isTrue();
+		assertThatIllegalStateException().isThrownBy(lock::unlock).withMessageContaining("was lost");
+		assertThat(Thread.currentThread().isInterrupted()).isFalse();
+	}
+
+	private void lose(Lock lock, String key) {
+		this.context.getBean(QuorumLocks.class).breakLock(this.registryKey + ":" + key).join();
+		// interrupts the thread, even if the notification of the loss is still on its way
+		assertThatExceptionOfType(CannotAcquireLockException.class).isThrownBy(lock::lock);
 	}
 
 	@Test
@@ -403,7 +426,17 @@ class RedLockRegistryTests {
 
 	@Configuration(proxyBeanMethods = false)
 	@ImportAutoConfiguration(RedLockAutoConfiguration.class)
+	@Import(Job.class)
 	static class Application {
+
+	}
+
+	static class Job {
+
+		@RedLocked(name = "job", whenLost = RedLocked.WhenLost.INTERRUPT)
+		void run(Runnable work) {
+			work.run();
+		}
 
 	}
 

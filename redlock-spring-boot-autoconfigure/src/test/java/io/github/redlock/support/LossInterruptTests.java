@@ -14,7 +14,7 @@
  * limitations under the License.
  */
 
-package io.github.redlock.interceptor;
+package io.github.redlock.support;
 
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -43,20 +43,47 @@ class LossInterruptTests {
 		for (int i = 0; i < 20_000; i++) {
 			LossInterrupt interrupt = LossInterrupt.begin();
 			Future<?> loss = losing.submit(interrupt::interrupt);
-			for (int spin = 0; spin < i % 200; spin++) {
-				Thread.onSpinWait();
-			}
+			spin(i % 200);
 			interrupt.end();
 			hits += interrupt.isSent() ? 1 : 0;
 			assertThat(Thread.currentThread().isInterrupted()).isFalse();
-			while (!loss.isDone()) {
-				Thread.onSpinWait();
-			}
+			spinUntilDone(loss);
 			assertThat(Thread.currentThread().isInterrupted()).isFalse();
 		}
 		losing.shutdown();
 		assertThat(losing.awaitTermination(5, TimeUnit.SECONDS)).isTrue();
 		assertThat(hits).isPositive().isLessThan(20_000);
+	}
+
+	@Test
+	void lockThatEndsDoesNotEraseTheSimultaneousLossOfAnother() {
+		ExecutorService losing = Executors.newSingleThreadExecutor();
+		for (int i = 0; i < 20_000; i++) {
+			LossInterrupt first = LossInterrupt.begin();
+			LossInterrupt second = LossInterrupt.begin();
+			first.interrupt();
+			Future<?> loss = losing.submit(second::interrupt);
+			spin(i % 200);
+			first.end();
+			spinUntilDone(loss);
+			assertThat(Thread.currentThread().isInterrupted()).isTrue();
+			second.end();
+			assertThat(Thread.currentThread().isInterrupted()).isFalse();
+		}
+		losing.shutdown();
+	}
+
+	private static void spin(int times) {
+		for (int i = 0; i < times; i++) {
+			Thread.onSpinWait();
+		}
+	}
+
+	// blocking would clear the interrupt flag
+	private static void spinUntilDone(Future<?> task) {
+		while (!task.isDone()) {
+			Thread.yield();
+		}
 	}
 
 	@Test
@@ -79,6 +106,44 @@ class LossInterruptTests {
 		inner.end();
 		assertThat(Thread.currentThread().isInterrupted()).isTrue();
 		outer.end();
+		assertThat(Thread.currentThread().isInterrupted()).isFalse();
+	}
+
+	@Test
+	void lostLockThatIsNeverUnlockedDoesNotAffectLaterWork() {
+		LossInterrupt forgotten = LossInterrupt.begin();
+		forgotten.interrupt();
+		assertThat(Thread.interrupted()).isTrue();
+		LossInterrupt later = LossInterrupt.begin();
+		later.interrupt();
+		later.end();
+		assertThat(Thread.interrupted()).isFalse();
+		preservesAnInterruptFromElsewhere();
+		forgotten.end();
+	}
+
+	@Test
+	void repeatsAnInterruptThatWasPendingWhenTheInnerMethodBegan() {
+		LossInterrupt outer = LossInterrupt.begin();
+		outer.interrupt();
+		LossInterrupt inner = LossInterrupt.begin();
+		inner.interrupt();
+		assertThat(Thread.interrupted()).isTrue();
+		assertThat(inner.isSent()).isTrue();
+		inner.end();
+		assertThat(Thread.currentThread().isInterrupted()).isTrue();
+		outer.end();
+	}
+
+	@Test
+	void preservesTheInterruptOfAnEarlierLoss() {
+		LossInterrupt earlier = LossInterrupt.begin();
+		earlier.interrupt();
+		LossInterrupt later = LossInterrupt.begin();
+		later.interrupt();
+		later.end();
+		assertThat(Thread.currentThread().isInterrupted()).isTrue();
+		earlier.end();
 		assertThat(Thread.currentThread().isInterrupted()).isFalse();
 	}
 
