@@ -18,6 +18,7 @@ package io.github.redlock.interceptor;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.github.redlock.Lease;
 import io.github.redlock.LeaseScope;
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
@@ -73,10 +76,14 @@ final class ReactiveExecution implements Execution {
 
 	private Flux<Object> locked(LockedCall call, GuardedInvocation invocation, @Nullable LeaseScope callerScope) {
 		Mono<Hold> lock = Mono.create((sink) -> new Hold(invocation, callerScope).acquire(sink));
+		Disposable.Swap cancellation = Disposables.swap();
 		// completed work releases the lock itself, so that a loss becomes an error
 		return Flux
-			.usingWhen(lock, (hold) -> separate(work(call, hold), callerScope).concatWith(hold.complete()),
+			.usingWhen(lock,
+					(hold) -> separate(work(call, hold), callerScope, cancellation).concatWith(hold.complete()),
 					(hold) -> Mono.empty(), Hold::fail, Hold::cancel)
+			// usingWhen would only cancel synchronous work once that has ended
+			.doOnCancel(cancellation::dispose)
 			.onErrorResume(RedLockException.class, (refusal) -> (!invocation.isStarted() && call.handles(refusal))
 					? fallback(call, refusal, callerScope) : Flux.error(refusal));
 	}
@@ -85,16 +92,13 @@ final class ReactiveExecution implements Execution {
 	 * Separate the work from the operators that follow it. These do not belong to it, and
 	 * may continue after the release.
 	 * @param callerScope the scope of these operators, or {@code null} if there is none
+	 * @param cancellation receives the means to cancel the work, until that has ended
 	 */
-	private static Flux<Object> separate(Flux<Object> work, @Nullable LeaseScope callerScope) {
+	private static Flux<Object> separate(Flux<Object> work, @Nullable LeaseScope callerScope,
+			Disposable.Swap cancellation) {
 		return Flux.from((subscriber) -> {
-			try {
-				work.subscribe(new Receiver(Operators.toCoreSubscriber(subscriber), callerScope));
-			}
-			catch (Throwable ex) {
-				// Reactor throws fatal errors, after which nobody would release the lock
-				subscriber.onError(ex);
-			}
+			Receiver receiver = new Receiver(Operators.toCoreSubscriber(subscriber), callerScope, cancellation);
+			receiver.runOrAbort(() -> work.subscribe(receiver));
 		});
 	}
 
@@ -154,8 +158,37 @@ final class ReactiveExecution implements Execution {
 	 * Emits the elements of the work outside the lease of the method. Those of the caller
 	 * still cover their keys, but it may release them meanwhile.
 	 */
-	private record Receiver(CoreSubscriber<? super Object> caller,
-			@Nullable LeaseScope callerScope) implements CoreSubscriber<Object> {
+	private static final class Receiver implements CoreSubscriber<Object> {
+
+		private final CoreSubscriber<? super Object> caller;
+
+		private final @Nullable LeaseScope callerScope;
+
+		private final Disposable.Swap cancellation;
+
+		/** Aborted work may still send signals. */
+		private final AtomicBoolean terminated = new AtomicBoolean();
+
+		private Receiver(CoreSubscriber<? super Object> caller, @Nullable LeaseScope callerScope,
+				Disposable.Swap cancellation) {
+			this.caller = caller;
+			this.callerScope = callerScope;
+			this.cancellation = cancellation;
+		}
+
+		/**
+		 * Run a step, and cancel and fail the work if it throws. Reactor throws fatal
+		 * errors instead of signalling them, after which nobody would release the lock.
+		 */
+		private void runOrAbort(Runnable step) {
+			try {
+				step.run();
+			}
+			catch (Throwable ex) {
+				this.cancellation.dispose();
+				onError(ex);
+			}
+		}
 
 		@Override
 		public Context currentContext() {
@@ -164,42 +197,64 @@ final class ReactiveExecution implements Execution {
 
 		@Override
 		public void onSubscribe(Subscription subscription) {
+			this.cancellation.replace(() -> cancel(subscription));
 			this.caller.onSubscribe(new Subscription() {
 
 				@Override
 				public void request(long count) {
-					subscription.request(count);
+					runOrAbort(() -> subscription.request(count));
 				}
 
 				@Override
 				public void cancel() {
-					try {
-						subscription.cancel();
-					}
-					catch (Throwable ex) {
-						// otherwise, the lock would never be released
-						Operators.onErrorDropped(ex, currentContext());
-					}
+					Receiver.this.cancellation.dispose();
 				}
 
 			});
 		}
 
+		private void cancel(Subscription subscription) {
+			try {
+				subscription.cancel();
+			}
+			catch (Throwable ex) {
+				// otherwise, the lock would never be released
+				Operators.onErrorDropped(ex, currentContext());
+			}
+		}
+
 		@Override
 		public void onNext(Object element) {
+			if (this.terminated.get()) {
+				Operators.onDiscard(element, currentContext());
+				return;
+			}
 			try (LeaseScope scope = LeaseScope.openAsync(List.of(), this.callerScope)) {
-				this.caller.onNext(element);
+				runOrAbort(() -> this.caller.onNext(element));
 			}
 		}
 
 		@Override
 		public void onError(Throwable failure) {
-			this.caller.onError(failure);
+			if (tryTerminate()) {
+				this.caller.onError(failure);
+			}
+			else {
+				Operators.onErrorDropped(failure, currentContext());
+			}
 		}
 
 		@Override
 		public void onComplete() {
-			this.caller.onComplete();
+			if (tryTerminate()) {
+				this.caller.onComplete();
+			}
+		}
+
+		private boolean tryTerminate() {
+			// the caller may still cancel while the lock is being released
+			this.cancellation.replace(null);
+			return this.terminated.compareAndSet(false, true);
 		}
 
 	}

@@ -20,11 +20,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.github.redlock.Lease;
@@ -44,14 +47,18 @@ import io.reactivex.rxjava3.core.Single;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.reactivestreams.Publisher;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -173,6 +180,74 @@ class ReactiveTests {
 	}
 
 	@Test
+	void operatorThatCancelsStopsSynchronousWork() {
+		AtomicInteger last = new AtomicInteger();
+		Flux<String> work = Flux.range(1, 1000).doOnNext(last::set).map(String::valueOf);
+		assertThat(this.jobs.flux(() -> work).next().block(SOON)).isEqualTo("1");
+		leavesNoLockBehind();
+		assertThat(last).hasValue(1);
+	}
+
+	@ParameterizedTest
+	@MethodSource("lockedCalls")
+	void cancellationByAnotherThreadStopsSynchronousWork(Function<Flux<String>, Publisher<String>> call) {
+		AtomicInteger last = new AtomicInteger();
+		CompletableFuture<Void> cancelled = new CompletableFuture<>();
+		Flux<String> work = Flux.range(1, 1000)
+			.doOnNext(last::set)
+			.doOnNext((i) -> cancelled.join())
+			.map(String::valueOf);
+		Disposable subscription = Flux.from(call.apply(work)).subscribe();
+		await().until(() -> last.get() == 1);
+		subscription.dispose();
+		cancelled.complete(null);
+		leavesNoLockBehind();
+		assertThat(last).hasValue(1);
+	}
+
+	List<Named<Function<Flux<String>, Publisher<String>>>> lockedCalls() {
+		return List.of(Named.of("flux", (work) -> this.jobs.flux(() -> work)),
+				Named.of("mono", (work) -> this.jobs.mono(work::last)),
+				Named.of("interruptible", (work) -> this.jobs.interrupted(() -> work)),
+				Named.of("reentrant", (work) -> this.jobs.flux(() -> this.jobs.flux(() -> work))),
+				Named.of("nested", (work) -> this.jobs.mono(() -> this.jobs.brief(work::last))));
+	}
+
+	@Test
+	void lossOfAnOuterLockStopsSynchronousWorkUnderAnInnerOne() {
+		AtomicInteger last = new AtomicInteger();
+		CompletableFuture<Void> reported = new CompletableFuture<>();
+		Flux<String> work = Flux.range(1, 1000)
+			.doOnNext(last::set)
+			.doOnNext((i) -> reported.join())
+			.map(String::valueOf);
+		StepVerifier.create(this.jobs.interrupted(() -> this.jobs.flux(() -> work))).then(() -> {
+			await().until(() -> last.get() == 1);
+			loseLock("interrupted");
+		}).expectError(LeaseLostException.class).verify(SOON);
+		reported.complete(null);
+		leavesNoLockBehind();
+		assertThat(last).hasValue(1);
+	}
+
+	@Test
+	void cancellationDuringTheReleaseDoesNotReachCompletedWork() {
+		AtomicBoolean cancelled = new AtomicBoolean();
+		CompletableFuture<Void> completed = new CompletableFuture<>();
+		CompletableFuture<Void> release = new CompletableFuture<>();
+		Disposable subscription = this.jobs.flux(() -> {
+			Lease.current().deferRelease(release);
+			return Flux.just("a")
+				.doAfterTerminate(() -> completed.complete(null))
+				.doOnCancel(() -> cancelled.set(true));
+		}).subscribe();
+		assertThat(completed).succeedsWithin(SOON);
+		subscription.dispose();
+		release.complete(null);
+		assertThat(cancelled).isFalse();
+	}
+
+	@Test
 	void releasesTheLockEvenIfTheCancellationFails() {
 		Disposable subscription = this.jobs.flux(() -> Flux.<String>create((sink) -> sink.onCancel(() -> {
 			throw new IllegalStateException("the connection is broken");
@@ -263,6 +338,51 @@ class ReactiveTests {
 		StepVerifier.create(this.jobs.flux(() -> Flux.just("a").map((element) -> {
 			throw new StackOverflowError();
 		}))).expectError(StackOverflowError.class).verify(SOON);
+	}
+
+	@Test
+	void fatalErrorDuringTheSubscriptionCancelsTheRestOfTheWork() {
+		AtomicBoolean cancelled = new AtomicBoolean();
+		Flux<String> rest = Flux.<String>never().doOnCancel(() -> cancelled.set(true));
+		StepVerifier
+			.create(this.jobs.flux(() -> Flux.merge(rest, Flux.just("a", "b").hide().map(ReactiveTests::failFatally))))
+			.expectError(NoClassDefFoundError.class)
+			.verify(SOON);
+		assertThat(cancelled).isTrue();
+	}
+
+	@Test
+	void releasesTheLockOnAFatalErrorInALaterRequest() {
+		CompletableFuture<Void> subscribed = new CompletableFuture<>();
+		Flux<String> work = Flux.from((subscriber) -> {
+			Flux.just("a", "b").map(ReactiveTests::failFatally).subscribe(subscriber);
+			subscribed.complete(null);
+		});
+		StepVerifier.create(this.jobs.flux(() -> work), 0)
+			.then(() -> await().until(subscribed::isDone))
+			.thenRequest(1)
+			.expectError(NoClassDefFoundError.class)
+			.verify(SOON);
+	}
+
+	@Test
+	void releasesTheLockOnAFatalErrorInALaterOperator() {
+		Flux<String> locked = this.jobs.flux(() -> Flux.interval(Duration.ofMillis(5)).map(String::valueOf));
+		StepVerifier.create(locked.map(ReactiveTests::failFatally))
+			.expectError(NoClassDefFoundError.class)
+			.verify(SOON);
+	}
+
+	@Test
+	void timeoutReleasesTheLockAfterAFatalErrorThatSendsNoSignal() {
+		Mono<String> work = Mono.just("a").publishOn(Schedulers.parallel()).map(ReactiveTests::failFatally);
+		StepVerifier.create(this.jobs.mono(() -> work.timeout(Duration.ofMillis(200))))
+			.expectError(TimeoutException.class)
+			.verify(SOON);
+	}
+
+	private static String failFatally(String element) {
+		throw new NoClassDefFoundError(element);
 	}
 
 	@Test
