@@ -19,6 +19,7 @@ package io.github.redlock.redisson;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -60,6 +61,8 @@ final class ConnectionWatch extends ChannelInboundHandlerAdapter {
 			MasterClient.ping(context.channel());
 		}
 		else {
+			// during the handshake, it must not seem that the server has closed it
+			MasterClient.failToConnect(context.channel(), new TimeoutException());
 			context.close();
 		}
 	}

@@ -271,7 +271,7 @@ final class MasterClient implements LockScript.Sender {
 	}
 
 	/**
-	 * Fail the attempt to establish a connection.
+	 * Fail the attempt to establish a connection. Only the first cause is reported.
 	 * @param connection the connection
 	 * @param cause why it failed
 	 * @return {@code false} if the connection had been established

@@ -16,6 +16,7 @@
 
 package io.github.redlock.redisson;
 
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +43,8 @@ import org.springframework.core.NestedExceptionUtils;
  * be the one of the previous connection.
  */
 final class MasterConnection {
+
+	static final String CLOSED_WITHOUT_ANSWER = "the connection was closed without an answer";
 
 	private static final Log logger = LogFactory.getLog(MasterConnection.class);
 
@@ -546,6 +549,9 @@ final class MasterConnection {
 		if (cause instanceof TimeoutException) {
 			return "no usable answer in time; perhaps the server hangs, is loading its data or running a long script"
 					+ (tls ? ", or does not support TLS on this port" : "");
+		}
+		if (cause instanceof ClosedChannelException) {
+			return CLOSED_WITHOUT_ANSWER;
 		}
 		if (RedissonLockNode.isErrorReply(cause)) {
 			return ServerError.textWithAdvice(cause);

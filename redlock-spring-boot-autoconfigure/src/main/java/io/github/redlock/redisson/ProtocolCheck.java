@@ -17,6 +17,7 @@
 package io.github.redlock.redisson;
 
 import java.net.ProtocolException;
+import java.nio.channels.ClosedChannelException;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -24,8 +25,14 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.ReferenceCountUtil;
 
 /**
- * Closes a new connection if the server does not speak the protocol of Redis, such as an
- * HTTP server. Redisson would log all that it sends, again and again.
+ * Watches a new connection until the first reply, and then removes itself. It fails the
+ * attempt to connect in two cases:
+ * <ul>
+ * <li>The server does not speak the protocol of Redis, such as an HTTP server. Redisson
+ * would log all that it sends, again and again.
+ * <li>The connection ends, as with a proxy that has no server. Redisson would wait for
+ * its timeout.
+ * </ul>
  */
 final class ProtocolCheck extends ChannelInboundHandlerAdapter {
 
@@ -42,6 +49,12 @@ final class ProtocolCheck extends ChannelInboundHandlerAdapter {
 		}
 		context.pipeline().remove(this);
 		context.fireChannelRead(message);
+	}
+
+	@Override
+	public void channelInactive(ChannelHandlerContext context) {
+		MasterClient.failToConnect(context.channel(), new ClosedChannelException());
+		context.fireChannelInactive();
 	}
 
 }

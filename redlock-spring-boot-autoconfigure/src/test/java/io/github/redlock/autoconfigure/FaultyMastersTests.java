@@ -16,8 +16,10 @@
 
 package io.github.redlock.autoconfigure;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +40,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -243,6 +247,33 @@ class FaultyMastersTests {
 				await().until(() -> statusOf(context, address).contains("refused"));
 			}
 			assertThat(output).containsOnlyOnce("Cannot connect to the Redis master " + address);
+		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "redis", "rediss" })
+	void reportsAProxyThatClosesEachConnection(String scheme) throws Exception {
+		try (ServerSocket proxy = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+			new Thread(() -> closeEachConnection(proxy)).start();
+			String address = scheme + "://127.0.0.1:" + proxy.getLocalPort();
+			String nodes = this.masters.nodes().replace(this.masters.get(2).address(), address);
+			try (ConfigurableApplicationContext context = start(nodes)) {
+				await().untilAsserted(() -> assertThat(statusOf(context, address))
+					.contains("the connection was closed without an answer"));
+			}
+		}
+	}
+
+	private static void closeEachConnection(ServerSocket proxy) {
+		while (!proxy.isClosed()) {
+			try (Socket connection = proxy.accept()) {
+				connection.shutdownOutput();
+				// unread data would cause a reset
+				connection.getInputStream().readAllBytes();
+			}
+			catch (IOException ex) {
+				// the test has ended, or the client has reset the connection
+			}
 		}
 	}
 
