@@ -171,7 +171,7 @@ final class Subscriptions {
 		else {
 			// a proxy may reject subscriptions by closing the connection
 			reconnectAfter(RETRY_DELAY);
-			logFailure("the connection was closed without an answer");
+			logFailure(MasterConnection.CLOSED_WITHOUT_ANSWER);
 		}
 	}
 
@@ -202,7 +202,11 @@ final class Subscriptions {
 
 	private void sendUnsubscribe(Channel connection, String channel) {
 		MasterClient.send(connection, RedisCommands.UNSUBSCRIBE, channel).whenComplete((reply, failure) -> {
-			if (failure != null && connection.isOpen()) {
+			if (failure == null && this.confirmed) {
+				// this channel may have been the only one that failed
+				logSuccess();
+			}
+			else if (failure != null && connection.isOpen()) {
 				logFailure(this.master.describe(failure));
 				// the next connection does not have this channel
 				connection.close();

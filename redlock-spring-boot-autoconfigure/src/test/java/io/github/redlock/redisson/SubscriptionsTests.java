@@ -18,6 +18,7 @@ package io.github.redlock.redisson;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Level;
@@ -45,6 +47,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.redisson.config.Credentials;
+import org.redisson.config.CredentialsResolver;
+import org.redisson.config.Protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -60,10 +67,7 @@ class SubscriptionsTests {
 
 	private final MasterProbe probe = MasterProbe.of(this.redis.get(0));
 
-	private final RedissonMasters masters = new RedissonMasters(
-			List.of(new MasterAddress(this.redis.nodes(), this.redis.nodes(), null, null, 0)),
-			new RedissonSettings("lock:", CONNECT_TIMEOUT, Duration.ofHours(1), Duration.ofMinutes(1),
-					Duration.ofSeconds(1), false, "test"));
+	private final RedissonMasters masters = connect();
 
 	private final LockNode master = this.masters.nodes().get(0);
 
@@ -72,6 +76,13 @@ class SubscriptionsTests {
 	private final Queue<LogRecord> logged = new ConcurrentLinkedQueue<>();
 
 	private final Logger logger = Logger.getLogger(OutageLogger.class.getName());
+
+	private RedissonMasters connect(RedissonConfigCustomizer... customizers) {
+		return new RedissonMasters(List.of(new MasterAddress(this.redis.nodes(), this.redis.nodes(), null, null, 0)),
+				new RedissonSettings("lock:", CONNECT_TIMEOUT, Duration.ofHours(1), Duration.ofMinutes(1),
+						Duration.ofSeconds(1), false, "test"),
+				List.of(customizers));
+	}
 
 	@BeforeEach
 	void recordLog() {
@@ -109,6 +120,27 @@ class SubscriptionsTests {
 		this.redis.get(0).kill();
 		this.redis.get(0).start();
 		await().until(() -> this.confirmations.get() == 2);
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void renewedCredentialsReplaceTheConnectionOnlyWithResp2(Protocol protocol) {
+		this.probe.command("ACL", "SETUSER", "renewed", "on", ">secret", "allkeys", "allchannels", "allcommands");
+		ExpiringCredentials credentials = new ExpiringCredentials();
+		try (RedissonMasters renewing = connect(
+				(master, config) -> config.setProtocol(protocol).setCredentialsResolver(credentials))) {
+			renewing.nodes().get(0).subscribeToReleases(List.of("key"), this.confirmations::incrementAndGet);
+			await().until(() -> this.confirmations.get() == 1);
+			String before = this.probe.command("CLIENT", "LIST", "TYPE", "pubsub");
+			credentials.expiry.complete(null);
+			String after = await().until(() -> this.probe.command("CLIENT", "LIST", "TYPE", "pubsub"),
+					(clients) -> clients.contains("user=renewed"));
+			assertThat(clientId(after).equals(clientId(before))).isEqualTo(protocol == Protocol.RESP3);
+		}
+	}
+
+	private static String clientId(String clients) {
+		return clients.substring(clients.indexOf("id="), clients.indexOf(" addr="));
 	}
 
 	@Test
@@ -218,14 +250,33 @@ class SubscriptionsTests {
 			this.probe.command("CLIENT", "KILL", "TYPE", "pubsub");
 			await().until(() -> !this.logged.isEmpty());
 			this.probe.command("ACL", "SETUSER", "default", "+subscribe");
-			await().atMost(Duration.ofSeconds(30))
-				.until(() -> this.logged.stream()
-					.anyMatch((each) -> each.getMessage().contains(" of free locks again")));
+			awaitEndOfOutage();
 			assertThat(this.logged).extracting(LogRecord::getLevel)
 				.startsWith(Level.WARNING)
 				.containsOnlyOnce(Level.WARNING);
 			assertThat(subscribedKeys()).isOne();
 		}
+	}
+
+	@Test
+	@Tag("long")
+	void outageEndsWhenItsOnlyRejectedSubscriptionIsCancelled() {
+		awaitEarlierChanges();
+		this.probe.command("ACL", "SETUSER", "default", "-subscribe");
+		Timer.Cancellable rejected = this.master.subscribeToReleases(List.of("key"),
+				this.confirmations::incrementAndGet);
+		await().until(() -> !this.logged.isEmpty());
+		rejected.cancel();
+		awaitEndOfOutage();
+		this.logged.clear();
+		this.probe.command("CLIENT", "KILL", "TYPE", "pubsub");
+		await().until(() -> !this.logged.isEmpty());
+		assertThat(this.logged).extracting(LogRecord::getLevel).startsWith(Level.WARNING);
+	}
+
+	private void awaitEndOfOutage() {
+		await().atMost(Duration.ofSeconds(30))
+			.until(() -> this.logged.stream().anyMatch((each) -> each.getMessage().contains(" of free locks again")));
 	}
 
 	// changes are sent in their order
@@ -248,6 +299,23 @@ class SubscriptionsTests {
 		int before = this.confirmations.get();
 		this.probe.command("CLIENT", "KILL", "TYPE", "pubsub");
 		await().until(() -> this.confirmations.get() > before);
+	}
+
+	private static final class ExpiringCredentials implements CredentialsResolver {
+
+		private final CompletableFuture<Void> expiry = new CompletableFuture<>();
+
+		@Override
+		public CompletionStage<Credentials> resolve(InetSocketAddress address) {
+			return CompletableFuture
+				.completedFuture(new Credentials(this.expiry.isDone() ? "renewed" : "default", "secret"));
+		}
+
+		@Override
+		public CompletionStage<Void> nextRenewal() {
+			return this.expiry.isDone() ? new CompletableFuture<>() : this.expiry;
+		}
+
 	}
 
 }
