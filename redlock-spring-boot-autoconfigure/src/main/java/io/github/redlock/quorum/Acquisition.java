@@ -295,29 +295,34 @@ final class Acquisition implements Contender.Caller {
 	 */
 	CompletableFuture<Void> passOnOrRelease(Grant grant, Supplier<CompletableFuture<Void>> release) {
 		Acquisition successor = successor();
-		if (successor != null) {
-			// it has the same keys, so no other caller becomes the first
-			this.context.callers().leave(this);
-			return successor.continueBatchOrRejoin(grant, release);
+		if (successor == null) {
+			CompletableFuture<Void> released = release.get();
+			leaveLocalQueues();
+			return released;
 		}
+		// it has the same keys, so no other caller becomes the first
+		this.context.callers().leave(this);
+		successor.queueTimeout.cancel();
+		if (successor.tryContinueBatch(grant)) {
+			return Futures.done();
+		}
+		// both in this task, so that they can share a message
 		CompletableFuture<Void> released = release.get();
-		leaveLocalQueues();
+		successor.queueOnMastersAfter(released);
 		return released;
 	}
 
-	private CompletableFuture<Void> continueBatchOrRejoin(Grant previous, Supplier<CompletableFuture<Void>> release) {
-		this.queueTimeout.cancel();
+	private boolean tryContinueBatch(Grant previous) {
 		runOrFail(() -> previous.next(this.lease, this.options.atLeast(), this.quorum.clocks().now())
 			.ifPresent(this::succeed));
-		if (this.held != null) {
-			return Futures.done();
-		}
-		CompletableFuture<Void> released = release.get();
+		return this.held != null;
+	}
+
+	private void queueOnMastersAfter(CompletableFuture<Void> released) {
+		// the attempt to continue the batch may have thrown
 		if (!this.doneWaiting) {
-			// in the same task as the release, so that both can share a message
 			runOrFail(() -> this.contender.beginAfter(released));
 		}
-		return released;
 	}
 
 	/**
