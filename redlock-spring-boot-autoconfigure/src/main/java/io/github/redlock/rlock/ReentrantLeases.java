@@ -363,6 +363,8 @@ final class ReentrantLeases {
 				requestLease();
 			}
 			else {
+				// first, so that no lease arrives for it while its callbacks run
+				end();
 				complete(false);
 			}
 		}
@@ -387,9 +389,6 @@ final class ReentrantLeases {
 		}
 
 		private boolean complete(boolean acquired) {
-			// end the attempt first: the caller may unlock as soon as the result
-			// completes
-			end();
 			return this.result.complete(this.converter.apply(acquired));
 		}
 
