@@ -85,7 +85,8 @@ final class ReactiveExecution implements Execution {
 			// usingWhen would only cancel synchronous work once that has ended
 			.doOnCancel(cancellation::dispose)
 			.onErrorResume(RedLockException.class, (refusal) -> (!invocation.isStarted() && call.handles(refusal))
-					? fallback(call, refusal, callerScope) : Flux.error(refusal));
+					? separate(Flux.defer(() -> fallback(call, refusal, callerScope)), callerScope, cancellation)
+					: Flux.error(refusal));
 	}
 
 	/**
@@ -151,7 +152,16 @@ final class ReactiveExecution implements Execution {
 			throw new IllegalStateException("The @RedLocked method " + call.method()
 					+ " returned null, so the end of its work is unknown; return a publisher");
 		}
-		return Flux.from((this.adapter != null) ? this.adapter.toPublisher(result) : (Publisher<?>) result);
+		return Flux.<Object>from((this.adapter != null) ? this.adapter.toPublisher(result) : (Publisher<?>) result)
+			.doOnNext((element) -> rejectNull(element, call));
+	}
+
+	// a Kotlin Flow can emit null, which its collector would take for the end
+	private static void rejectNull(@Nullable Object element, LockedCall call) {
+		if (element == null) {
+			throw new IllegalStateException("The @RedLocked method " + call.method()
+					+ " emitted null, which Reactive Streams cannot carry; wrap the elements, or filter them");
+		}
 	}
 
 	/**
@@ -176,18 +186,22 @@ final class ReactiveExecution implements Execution {
 			this.cancellation = cancellation;
 		}
 
-		/**
-		 * Run a step, and cancel and fail the work if it throws. Reactor throws fatal
-		 * errors instead of signalling them, after which nobody would release the lock.
-		 */
 		private void runOrAbort(Runnable step) {
 			try {
 				step.run();
 			}
 			catch (Throwable ex) {
-				this.cancellation.dispose();
-				onError(ex);
+				abort(ex);
 			}
+		}
+
+		/**
+		 * Cancel and fail the work. Reactor throws fatal errors instead of signalling
+		 * them, after which nobody would release the lock.
+		 */
+		private void abort(Throwable thrown) {
+			this.cancellation.dispose();
+			onError(thrown);
 		}
 
 		@Override
@@ -197,6 +211,7 @@ final class ReactiveExecution implements Execution {
 
 		@Override
 		public void onSubscribe(Subscription subscription) {
+			// runs at once if the caller has already cancelled
 			this.cancellation.replace(() -> cancel(subscription));
 			this.caller.onSubscribe(new Subscription() {
 
@@ -230,7 +245,12 @@ final class ReactiveExecution implements Execution {
 				return;
 			}
 			try (LeaseScope scope = LeaseScope.openAsync(List.of(), this.callerScope)) {
-				runOrAbort(() -> this.caller.onNext(element));
+				this.caller.onNext(element);
+			}
+			catch (Throwable ex) {
+				abort(ex);
+				// a synchronous transaction ignores the cancellation, and would commit
+				throw ex;
 			}
 		}
 
@@ -252,7 +272,7 @@ final class ReactiveExecution implements Execution {
 		}
 
 		private boolean tryTerminate() {
-			// the caller may still cancel while the lock is being released
+			// a cancellation during the release must not reach work that has ended
 			this.cancellation.replace(null);
 			return this.terminated.compareAndSet(false, true);
 		}
@@ -268,7 +288,7 @@ final class ReactiveExecution implements Execution {
 
 		private final @Nullable LeaseScope callerScope;
 
-		private final CompletableFuture<@Nullable Void> work = new CompletableFuture<>();
+		private final CompletableFuture<@Nullable Void> workEnded = new CompletableFuture<>();
 
 		/** Completes after the release, and fails if the lock was lost. */
 		private final CompletableFuture<@Nullable Void> released = new CompletableFuture<>();
@@ -285,7 +305,8 @@ final class ReactiveExecution implements Execution {
 		}
 
 		/**
-		 * Acquire the lock, and emit this object while the lease is current.
+		 * Acquire the lock, and emit this object while the lease is current. The work is
+		 * subscribed to inside that call, so the lock is not released before it returns.
 		 */
 		private void acquire(MonoSink<Hold> sink) {
 			CompletableFuture<@Nullable Void> task;
@@ -293,7 +314,7 @@ final class ReactiveExecution implements Execution {
 				task = this.invocation.lock().callAsync((lease) -> {
 					this.context = Context.of(Lease.class, lease).putNonNull(LeaseScope.class, LeaseScope.current());
 					sink.success(this);
-					return this.work;
+					return this.workEnded;
 				});
 			}
 			sink.onCancel(() -> task.cancel(true));
@@ -317,7 +338,7 @@ final class ReactiveExecution implements Execution {
 		private CompletableFuture<?> loss() {
 			CompletableFuture<@Nullable Void> loss = new CompletableFuture<>();
 			Runnable removal = this.invocation.onLost(() -> loss.complete(null));
-			this.work.whenComplete((done, failure) -> removal.run());
+			this.workEnded.whenComplete((done, failure) -> removal.run());
 			return loss;
 		}
 
@@ -326,18 +347,18 @@ final class ReactiveExecution implements Execution {
 		 */
 		private Mono<Void> complete() {
 			return Mono.defer(() -> {
-				this.work.complete(null);
+				this.workEnded.complete(null);
 				return Mono.fromFuture(this.released, true);
 			}).then();
 		}
 
 		private Mono<@Nullable Void> fail(Throwable failure) {
-			this.work.completeExceptionally(failure);
+			this.workEnded.completeExceptionally(failure);
 			return Mono.fromFuture(this.released, true).onErrorComplete();
 		}
 
 		private Mono<@Nullable Void> cancel() {
-			this.work.cancel(true);
+			this.workEnded.cancel(true);
 			return Mono.fromFuture(this.released, true).onErrorComplete();
 		}
 

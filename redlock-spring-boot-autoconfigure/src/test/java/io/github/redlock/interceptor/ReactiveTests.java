@@ -381,6 +381,25 @@ class ReactiveTests {
 			.verify(SOON);
 	}
 
+	@Test
+	void fatalErrorInALaterOperatorEndsWorkThatIgnoresTheCancellation() {
+		AtomicInteger last = new AtomicInteger();
+		// as a transaction does, which would go on to commit
+		Flux<String> work = Flux.usingWhen(Mono.just("resource").hide(),
+				(resource) -> Flux.range(1, 3).doOnNext(last::set).map(String::valueOf), (resource) -> Mono.empty());
+		StepVerifier.create(this.jobs.flux(() -> work).map(ReactiveTests::failFatally))
+			.expectError(NoClassDefFoundError.class)
+			.verify(SOON);
+		assertThat(last).hasValue(1);
+	}
+
+	@Test
+	void fatalErrorInANestedFallbackReleasesTheOuterLock() {
+		try (Lease lease = this.redLock.lock("busy").acquire()) {
+			StepVerifier.create(this.jobs.mono(this.jobs::busy)).expectError(NoClassDefFoundError.class).verify(SOON);
+		}
+	}
+
 	private static String failFatally(String element) {
 		throw new NoClassDefFoundError(element);
 	}
@@ -478,6 +497,15 @@ class ReactiveTests {
 		Flux<String> interrupted(Supplier<Flux<String>> work) {
 			this.lease = Lease.current();
 			return work.get();
+		}
+
+		@RedLocked(name = "busy", waitFor = "50ms", fallback = "brokenFallback")
+		Mono<String> busy() {
+			return Mono.empty();
+		}
+
+		Mono<String> brokenFallback() {
+			return Mono.just(failFatally("fallback"));
 		}
 
 		@RedLocked("#key")

@@ -28,6 +28,7 @@ import kotlinx.coroutines.CompletableDeferred
 import kotlinx.coroutines.delay
 import kotlinx.coroutines.flow.Flow
 import kotlinx.coroutines.flow.flow
+import kotlinx.coroutines.flow.flowOf
 import kotlinx.coroutines.flow.toList
 import kotlinx.coroutines.launch
 import kotlinx.coroutines.reactor.ReactorContext
@@ -116,6 +117,14 @@ class SuspendingTests {
 		assertFree("orders:7")
 	}
 
+	@Test
+	fun failsInsteadOfCuttingAFlowOffAtNull() {
+		assertThatExceptionOfType(IllegalStateException::class.java)
+			.isThrownBy { runBlocking { orders.flowWithNull("7").toList() } }
+			.withMessageContaining("Orders.flowWithNull emitted null")
+		assertFree("orders:7")
+	}
+
 	private fun hold(key: String): Lease = redLock.lock(key).waitFor(Duration.ofSeconds(5)).acquire()
 
 	private fun assertFree(key: String) {
@@ -175,6 +184,9 @@ open class Orders(private val redLock: RedLockClient) {
 		emit(state(id))
 		emit(state(id))
 	}
+
+	@RedLocked(name = "orders", key = ["#id"])
+	open fun flowWithNull(id: String): Flow<String?> = flowOf("first", null, "last")
 
 	private fun state(id: String): String = try {
 		redLock.lock("orders:$id").acquire().close()
