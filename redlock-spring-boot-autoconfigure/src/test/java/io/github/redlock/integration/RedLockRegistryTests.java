@@ -17,6 +17,7 @@
 package io.github.redlock.integration;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -41,7 +42,7 @@ import io.github.redlock.test.RedisMasters;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -340,12 +341,11 @@ class RedLockRegistryTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(booleans = { true, false })
-	void threadStaysInterruptedUntilItHasUnlockedAllLostLocks(boolean sameRegistry) {
+	@CsvSource({ "true, true", "true, false", "false, true", "false, false" })
+	void threadStaysInterruptedUntilItHasUnlockedAllLostLocks(boolean sameRegistry, boolean innerEndsFirst) {
 		Lock first = this.registry.obtain("first");
 		Lock second = (sameRegistry ? this.registry : this.other).obtain("second");
-		first.lock();
-		second.lock();
+		(innerEndsFirst ? List.of(second, first) : List.of(first, second)).forEach(Lock::lock);
 		lose(first, "first");
 		lose(second, "second");
 		assertThatIllegalStateException().isThrownBy(first::unlock).withMessageContaining("was lost");

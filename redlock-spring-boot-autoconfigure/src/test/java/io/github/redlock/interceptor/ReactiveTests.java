@@ -193,16 +193,17 @@ class ReactiveTests {
 	void cancellationByAnotherThreadStopsSynchronousWork(Function<Flux<String>, Publisher<String>> call) {
 		AtomicInteger last = new AtomicInteger();
 		CompletableFuture<Void> cancelled = new CompletableFuture<>();
-		Flux<String> work = Flux.range(1, 1000)
-			.doOnNext(last::set)
-			.doOnNext((i) -> cancelled.join())
-			.map(String::valueOf);
+		Flux<String> work = workBlockedUntil(cancelled, last);
 		Disposable subscription = Flux.from(call.apply(work)).subscribe();
 		await().until(() -> last.get() == 1);
 		subscription.dispose();
 		cancelled.complete(null);
 		leavesNoLockBehind();
 		assertThat(last).hasValue(1);
+	}
+
+	private static Flux<String> workBlockedUntil(CompletableFuture<Void> resumed, AtomicInteger last) {
+		return Flux.range(1, 1000).doOnNext(last::set).doOnNext((i) -> resumed.join()).map(String::valueOf);
 	}
 
 	List<Named<Function<Flux<String>, Publisher<String>>>> lockedCalls() {
@@ -217,10 +218,7 @@ class ReactiveTests {
 	void lossOfAnOuterLockStopsSynchronousWorkUnderAnInnerOne() {
 		AtomicInteger last = new AtomicInteger();
 		CompletableFuture<Void> reported = new CompletableFuture<>();
-		Flux<String> work = Flux.range(1, 1000)
-			.doOnNext(last::set)
-			.doOnNext((i) -> reported.join())
-			.map(String::valueOf);
+		Flux<String> work = workBlockedUntil(reported, last);
 		StepVerifier.create(this.jobs.interrupted(() -> this.jobs.flux(() -> work))).then(() -> {
 			await().until(() -> last.get() == 1);
 			loseLock("interrupted");
