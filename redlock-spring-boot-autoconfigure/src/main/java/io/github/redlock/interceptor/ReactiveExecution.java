@@ -288,6 +288,7 @@ final class ReactiveExecution implements Execution {
 
 		private final @Nullable LeaseScope callerScope;
 
+		/** The stage of {@code callAsync}, which releases the lock when this ends. */
 		private final CompletableFuture<@Nullable Void> workEnded = new CompletableFuture<>();
 
 		/** Completes after the release, and fails if the lock was lost. */
@@ -317,6 +318,7 @@ final class ReactiveExecution implements Execution {
 					return this.workEnded;
 				});
 			}
+			// also cancels workEnded, and so releases a lock that the sink has dropped
 			sink.onCancel(() -> task.cancel(true));
 			task.whenComplete((done, failure) -> {
 				if (failure == null) {

@@ -22,7 +22,8 @@ import java.util.TreeMap;
 
 /**
  * Interrupts a thread that works under a lock when that lock is lost. It never interrupts
- * after the work has ended, and clears its own interrupt at the end.
+ * after the work has ended, and clears its own interrupt at the end. An interrupt by
+ * other code after the loss looks the same, and is cleared too.
  * <p>
  * A thread has only one interrupt flag for all its locks, which may end in any order. So
  * when a lost one ends, the interrupt is repeated for the other lost ones. Losses that
