@@ -158,15 +158,20 @@ final class StageExecution implements Execution {
 	}
 
 	/**
-	 * Create a future that is completed separately, but whose cancellation also cancels
-	 * the work.
-	 * @param work the work to cancel with the future
-	 * @return the future
+	 * Create a future whose end releases the lock. It only forwards a cancellation, so
+	 * that work which cannot be cancelled keeps the lock.
+	 * @param work the work, at whose end the caller must complete the future
 	 */
 	private static CompletableFuture<@Nullable Object> futureFor(CompletionStage<?> work) {
-		CompletableFuture<@Nullable Object> future = new CompletableFuture<>();
-		cancelWith(future, work);
-		return future;
+		return new CompletableFuture<>() {
+
+			@Override
+			public boolean cancel(boolean mayInterrupt) {
+				work.toCompletableFuture().cancel(mayInterrupt);
+				return isCancelled();
+			}
+
+		};
 	}
 
 	private static void cancelWith(CompletableFuture<?> future, CompletionStage<?> work) {

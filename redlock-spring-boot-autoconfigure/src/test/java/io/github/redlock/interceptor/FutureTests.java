@@ -18,6 +18,7 @@ package io.github.redlock.interceptor;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,6 +34,7 @@ import io.github.redlock.LeaseLostException;
 import io.github.redlock.LockBusyException;
 import io.github.redlock.RedLockClient;
 import io.github.redlock.RedLocked;
+import io.github.redlock.RedLocked.WhenBusy;
 import io.github.redlock.RedLocked.WhenLost;
 import io.github.redlock.test.EmbeddedRedLock;
 import io.github.redlock.test.RedisMasters;
@@ -40,9 +42,12 @@ import org.assertj.core.api.InstanceOfAssertFactories;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
@@ -202,13 +207,30 @@ class FutureTests {
 		}
 	}
 
-	@Test
-	void cancellingReachesTheFutureOfTheMethod() {
+	@ParameterizedTest
+	@MethodSource("stageMethods")
+	void holdsTheLockUntilAStageThatCannotBeCancelledCompletes(StageMethod method) throws Exception {
 		CompletableFuture<String> work = new CompletableFuture<>();
-		CompletableFuture<String> result = this.jobs.future(work);
-		await().until(() -> this.application.holders("jobs") == 3);
-		result.cancel(true);
+		CompletionStage<?> result = method.call(work::minimalCompletionStage);
+		await().until(() -> work.getNumberOfDependents() > 0);
+		assertThat(result.toCompletableFuture().cancel(true)).isTrue();
+		await().during(Duration.ofMillis(200)).atMost(SOON).until(() -> this.application.locks() > 0);
+		work.complete("done");
+	}
+
+	@ParameterizedTest
+	@MethodSource("stageMethods")
+	void cancellingReachesTheFutureOfTheMethod(StageMethod method) throws Exception {
+		CompletableFuture<String> work = new CompletableFuture<>();
+		CompletionStage<?> result = method.call(() -> work);
+		await().until(() -> work.getNumberOfDependents() > 0);
+		result.toCompletableFuture().cancel(true);
 		await().until(work::isCancelled);
+	}
+
+	List<Named<StageMethod>> stageMethods() {
+		return List.of(Named.of("plain", this.jobs::stage), Named.of("wildcard", this.jobs::wildcard),
+				Named.of("interrupted", this.jobs::interrupted), Named.of("all options", this.jobs::allOptions));
 	}
 
 	@Test
@@ -339,6 +361,12 @@ class FutureTests {
 
 	}
 
+	interface StageMethod {
+
+		CompletionStage<?> call(Work work) throws Exception;
+
+	}
+
 	@EnableAsync
 	static class AsyncConfiguration {
 
@@ -389,6 +417,16 @@ class FutureTests {
 			catch (Exception ex) {
 				throw new AssertionError(ex);
 			}
+		}
+
+		@RedLocked
+		CompletionStage<?> wildcard(Work work) throws Exception {
+			return work.begin();
+		}
+
+		@RedLocked(whenBusy = WhenBusy.SKIP, whenLost = WhenLost.INTERRUPT)
+		CompletionStage<?> allOptions(Work work) throws Exception {
+			return work.begin();
 		}
 
 		@RedLocked("#key")
