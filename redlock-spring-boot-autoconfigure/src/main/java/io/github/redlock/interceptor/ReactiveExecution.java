@@ -42,6 +42,11 @@ import org.springframework.core.ReactiveAdapter;
  * Runs a method that returns a reactive type, or a Kotlin suspending function, which
  * Spring's proxies adapt. Each subscription acquires the lock. This is the only class of
  * this package that requires Reactor.
+ * <p>
+ * A {@link Hold} acquires and releases the lock, and a {@link Receiver} stands between
+ * the work and the caller. While the caller waits for the lock, a cancellation ends the
+ * acquisition ({@link Hold#acquire}). Later, it first stops the work or the fallback
+ * ({@link Receiver#cancel}), and then releases the lock ({@link Hold#cancel}).
  */
 final class ReactiveExecution implements Execution {
 

@@ -84,8 +84,15 @@ public final class LossInterrupt {
 	}
 
 	private void setFlag() {
-		this.sent |= !this.worker.thread.isInterrupted() || unhandledLosses().stream().anyMatch(LossInterrupt::isSent);
+		if (!isFlagSetByOtherCode()) {
+			this.sent = true;
+		}
 		this.worker.thread.interrupt();
+	}
+
+	// such an interrupt, for instance by a shutdown, must survive the end of the work
+	private boolean isFlagSetByOtherCode() {
+		return this.worker.thread.isInterrupted() && unhandledLosses().stream().noneMatch(LossInterrupt::isSent);
 	}
 
 	private Collection<LossInterrupt> unhandledLosses() {
