@@ -164,9 +164,10 @@ public interface Lease extends AutoCloseable {
 	void deferRelease(CompletionStage<?> work);
 
 	/**
-	 * Release the lock, and wait until a majority of the masters has confirmed or the
-	 * node timeout has elapsed. If another caller in this process is next, it receives
-	 * the lock immediately instead. Closing the lease again has no effect.
+	 * Release the lock, and wait until a majority of the masters has confirmed, but not
+	 * longer than twice the node timeout. An interrupted thread releases the lock without
+	 * waiting, and stays interrupted. If another caller in this process is next, it
+	 * receives the lock immediately instead. Closing the lease again has no effect.
 	 */
 	@Override
 	void close();

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * A {@link Hold} is a lease with the hold count of its thread. The last unlock closes the
  * lease. If a thread has no valid lease, each of its calls becomes an {@link Attempt}
  * that requests a new one. Asynchronous calls can make several attempts for one thread at
- * the same time. The first lease that arrives completes all of them, and each counts as
- * one hold.
+ * the same time. The first lease that arrives completes those that still wait, and each
+ * counts as one hold.
  * <p>
  * If a lease is lost, its thread still has unlocks to make. Their number is remembered,
  * so that {@code unlock} can report the loss. This is the only state that outlives a
