@@ -29,9 +29,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Hold {
 
-	/** The margin for clock drift would leave next to nothing of a shorter time. */
-	private static final Duration MIN_TTL = Duration.ofMillis(3);
-
 	private final Lease lease;
 
 	private final LossInterrupt interrupt;
@@ -71,11 +68,9 @@ final class Hold {
 	 * @param other how long to hold the lock from now on, or {@code null} for as long as
 	 * the last time
 	 * @throws RedLockException if the lock was not renewed
-	 * @throws IllegalArgumentException if the time is too short, which changes nothing
 	 */
 	void renew(@Nullable Duration other) {
 		if (other != null) {
-			checkTtl("ttl", other);
 			// the lease keeps its new limit even if the masters do not confirm it
 			this.ttl = other;
 		}
@@ -85,13 +80,6 @@ final class Hold {
 		}
 		else {
 			this.lease.renew();
-		}
-	}
-
-	static void checkTtl(String parameter, @Nullable Duration ttl) {
-		if (ttl != null && ttl.compareTo(MIN_TTL) < 0) {
-			throw new IllegalArgumentException("'%s' of %s is shorter than the minimum of %d ms; use a few seconds"
-				.formatted(parameter, ttl, MIN_TTL.toMillis()));
 		}
 	}
 

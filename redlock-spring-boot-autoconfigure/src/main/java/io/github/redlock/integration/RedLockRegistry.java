@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
+import org.springframework.scheduling.TaskScheduler;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
@@ -33,8 +34,8 @@ import org.springframework.util.ClassUtils;
  * A lock registry of Spring Integration whose locks are held by a majority of the Redis
  * masters. It behaves as {@code RedisLockRegistry} does, with these differences:
  * <ul>
- * <li>Locks are renewed while the process lives, unless the registry has an
- * expiration.</li>
+ * <li>Locks are renewed while the process lives, unless the registry has an expiration
+ * and no {@linkplain #setRenewalTaskScheduler renewal scheduler}.</li>
  * <li>If a lock is lost, the thread that holds it is interrupted. A
  * {@code LockRegistryLeaderInitiator} then steps down. Another instance may become the
  * leader before {@code onRevoked} has returned.</li>
@@ -54,6 +55,9 @@ public final class RedLockRegistry implements ExpirableLockRegistry, RenewableLo
 
 	private static final Duration QUORUM_CHECK_INTERVAL = Duration.ofMinutes(1);
 
+	/** The margin for clock drift would leave next to nothing of a shorter time. */
+	private static final Duration MIN_TTL = Duration.ofMillis(3);
+
 	private final RedLockClient client;
 
 	private final String registryKey;
@@ -63,6 +67,8 @@ public final class RedLockRegistry implements ExpirableLockRegistry, RenewableLo
 	private final Duration quorumCheckInterval;
 
 	private final Map<HoldKey, Hold> holds = new ConcurrentHashMap<>();
+
+	private volatile boolean renewUntilUnlocked;
 
 	/**
 	 * Create a registry whose locks are held until they are released, or until the
@@ -90,11 +96,24 @@ public final class RedLockRegistry implements ExpirableLockRegistry, RenewableLo
 			Duration quorumCheckInterval) {
 		Assert.notNull(client, "'client' must not be null");
 		Assert.hasText(registryKey, "'registryKey' must not be empty");
-		Hold.checkTtl("expireAfter", expireAfter);
+		checkTtl("expireAfter", expireAfter);
 		this.client = client;
 		this.registryKey = registryKey;
 		this.expireAfter = expireAfter;
 		this.quorumCheckInterval = quorumCheckInterval;
+	}
+
+	/**
+	 * Renew locks until they are released, whatever their time to live, as
+	 * {@code RedisLockRegistry} does with a scheduler.
+	 * @param renewalTaskScheduler any scheduler, which is not used since the client
+	 * renews the locks; {@code null} lets them expire
+	 * @throws IllegalStateException if a thread already holds a lock
+	 */
+	@Override
+	public void setRenewalTaskScheduler(@Nullable TaskScheduler renewalTaskScheduler) {
+		Assert.state(this.holds.isEmpty(), "'renewalTaskScheduler' must be set before the first lock is acquired");
+		this.renewUntilUnlocked = (renewalTaskScheduler != null);
 	}
 
 	@Override
@@ -105,7 +124,6 @@ public final class RedLockRegistry implements ExpirableLockRegistry, RenewableLo
 	}
 
 	LockSpec specify(String key, @Nullable Duration ttl) {
-		Hold.checkTtl("ttl", ttl);
 		LockSpec lock = this.client.lock(key).name(this.registryKey);
 		return (ttl != null) ? lock.maxHold(ttl) : lock;
 	}
@@ -115,7 +133,23 @@ public final class RedLockRegistry implements ExpirableLockRegistry, RenewableLo
 	}
 
 	@Nullable Duration expireAfter() {
-		return this.expireAfter;
+		return effectiveTtl(this.expireAfter);
+	}
+
+	/**
+	 * Return how long a lock is held, or {@code null} for no limit.
+	 * @throws IllegalArgumentException if the requested time is too short
+	 */
+	@Nullable Duration effectiveTtl(@Nullable Duration requested) {
+		checkTtl("ttl", requested);
+		return this.renewUntilUnlocked ? null : requested;
+	}
+
+	private static void checkTtl(String parameter, @Nullable Duration ttl) {
+		if (ttl != null && ttl.compareTo(MIN_TTL) < 0) {
+			throw new IllegalArgumentException("'%s' of %s is shorter than the minimum of %d ms; use a few seconds"
+				.formatted(parameter, ttl, MIN_TTL.toMillis()));
+		}
 	}
 
 	/**
@@ -134,7 +168,7 @@ public final class RedLockRegistry implements ExpirableLockRegistry, RenewableLo
 	 */
 	@Override
 	public void renewLock(Object lockKey) {
-		obtain(lockKey).renew(this.expireAfter);
+		obtain(lockKey).renew(expireAfter());
 	}
 
 	/**
@@ -145,7 +179,7 @@ public final class RedLockRegistry implements ExpirableLockRegistry, RenewableLo
 	 * @throws IllegalArgumentException if {@code ttl} is less than 3 ms
 	 */
 	public void renewLock(Object lockKey, Duration ttl) {
-		obtain(lockKey).renew(ttl);
+		obtain(lockKey).renew(effectiveTtl(ttl));
 	}
 
 	/**

@@ -73,7 +73,7 @@ public class RegistryLock implements Lock {
 	 * @throws IllegalArgumentException if {@code ttl} is less than 3 ms
 	 */
 	public void lock(Duration ttl) {
-		lockUninterruptibly(ttl);
+		lockUninterruptibly(this.registry.effectiveTtl(ttl));
 	}
 
 	private void lockUninterruptibly(@Nullable Duration ttl) {
@@ -175,7 +175,7 @@ public class RegistryLock implements Lock {
 	 * @throws IllegalArgumentException if {@code ttl} is less than 3 ms
 	 */
 	public boolean tryLock(Duration waitTime, Duration ttl) throws InterruptedException {
-		return tryLockFor(waitTime, ttl);
+		return tryLockFor(waitTime, this.registry.effectiveTtl(ttl));
 	}
 
 	private boolean tryLockFor(Duration waitTime, @Nullable Duration ttl) throws InterruptedException {

@@ -52,6 +52,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.integration.support.locks.DistributedLock;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -161,6 +162,33 @@ class RedLockRegistryTests {
 			.succeedsWithin(Duration.ofSeconds(5));
 		assertThatExceptionOfType(Exception.class).isThrownBy(() -> CompletableFuture.runAsync(lock::unlock).get())
 			.withCauseInstanceOf(IllegalStateException.class);
+		lock.unlock();
+	}
+
+	@Test
+	void rejectsARenewalSchedulerWhileALockIsHeld() {
+		Lock lock = this.other.obtain("7");
+		lock.lock();
+		assertThatIllegalStateException()
+			.isThrownBy(() -> this.other.setRenewalTaskScheduler(new ThreadPoolTaskScheduler()))
+			.withMessageContaining("before the first lock");
+		lock.unlock();
+	}
+
+	@Test
+	void doesNotExpireWithARenewalScheduler() throws Exception {
+		Duration ttl = Duration.ofMillis(200);
+		RedLockRegistry renewing = new RedLockRegistry(client(), this.registryKey, ttl);
+		renewing.setRenewalTaskScheduler(new ThreadPoolTaskScheduler());
+		RegistryLock lock = renewing.obtain("7");
+		lock.lock();
+		lock.lock(ttl);
+		assertThat(lock.tryLock(Duration.ZERO, ttl)).isTrue();
+		renewing.renewLock("7");
+		renewing.renewLock("7", ttl);
+		assertThat(this.other.obtain("7").tryLock(3 * ttl.toMillis(), TimeUnit.MILLISECONDS)).isFalse();
+		lock.unlock();
+		lock.unlock();
 		lock.unlock();
 	}
 
