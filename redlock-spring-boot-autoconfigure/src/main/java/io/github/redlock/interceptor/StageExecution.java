@@ -158,9 +158,9 @@ final class StageExecution implements Execution {
 	}
 
 	/**
-	 * Create a future whose end releases the lock. It only forwards a cancellation, so
-	 * that work which cannot be cancelled keeps the lock.
-	 * @param work the work, at whose end the caller must complete the future
+	 * Create a future to return to {@code callAsync} instead of the work. It is completed
+	 * separately, which releases the lock. It only forwards a cancellation, so that work
+	 * which cannot be cancelled keeps the lock.
 	 */
 	private static CompletableFuture<@Nullable Object> futureFor(CompletionStage<?> work) {
 		return new CompletableFuture<>() {

@@ -54,6 +54,16 @@ class ReleaseTests extends TwoInstances {
 	}
 
 	@Test
+	void interruptedThreadReleasesItsLockAndStaysInterrupted() {
+		Lease lease = this.one.lock(this.key).acquire();
+		soon().until(() -> holders(this.key) == 5);
+		Thread.currentThread().interrupt();
+		lease.close();
+		assertThat(Thread.interrupted()).isTrue();
+		soon().until(() -> holders(this.key) == 0);
+	}
+
+	@Test
 	void toleratesAFailedReleaseOnAMinority(CapturedOutput output) {
 		Lease lease = this.one.lock(this.key).acquire();
 		soon().until(() -> holders(this.key) == 5);
