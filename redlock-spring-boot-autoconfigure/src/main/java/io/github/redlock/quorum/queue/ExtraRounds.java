@@ -16,17 +16,19 @@
 
 package io.github.redlock.quorum.queue;
 
+import java.time.Duration;
 import java.util.Objects;
 
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Replies;
 import io.github.redlock.quorum.round.Round;
+import io.github.redlock.quorum.time.Durations;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the rounds of a caller whose wait time has elapsed. It continues briefly while
- * the lock may be free, or all contenders could fail on a free lock. All times are in
- * nanoseconds, by the monotonic clock.
+ * the lock may be free, or all contenders could fail on a free lock. Times of type
+ * {@code long} are nanoseconds, by the monotonic clock.
  */
 final class ExtraRounds {
 
@@ -38,6 +40,9 @@ final class ExtraRounds {
 	 * first process, and another up to 32 together. The rest is for the rounds.
 	 */
 	private static final int RESERVATIONS_FOR_EVICTIONS = 4;
+
+	/** Usually long enough for the first process in the queue to acquire the lock. */
+	private static final Duration FIRST_PAUSE = Duration.ofMillis(5);
 
 	private final Quorum quorum;
 
@@ -72,6 +77,17 @@ final class ExtraRounds {
 			return queuesMayDecide && now - this.blockedSince < this.quorum.callTimeout().toNanos();
 		}
 		return lost.mayBeFreeSoon() && (this.losses <= MIN_ROUNDS || queuesMayDecide);
+	}
+
+	/**
+	 * Return the longest pause before the next round. If another process may be about to
+	 * win, it starts short, and grows with the elapsed time. The masters announce no
+	 * grants, so the caller would otherwise wait for that winner's release.
+	 */
+	Duration longestPauseAfter(Round lost) {
+		boolean anotherMayWin = lost.verdict().join().isContended() && !lost.replies().isReservedForBlockedProcess();
+		Duration growing = FIRST_PAUSE.plusNanos(this.quorum.clocks().nanoTime() - this.start);
+		return anotherMayWin ? Durations.min(growing, this.quorum.callTimeout()) : this.quorum.callTimeout();
 	}
 
 }

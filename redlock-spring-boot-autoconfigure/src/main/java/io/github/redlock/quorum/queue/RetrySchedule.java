@@ -216,7 +216,7 @@ final class RetrySchedule {
 		if (!this.extraRounds.tryContinueAfter(lost)) {
 			return false;
 		}
-		retry(lost, this.quorum.callTimeout());
+		retry(lost, this.extraRounds.longestPauseAfter(lost));
 		return true;
 	}
 
