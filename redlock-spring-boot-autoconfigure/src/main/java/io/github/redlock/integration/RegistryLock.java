@@ -38,7 +38,8 @@ import org.springframework.dao.CannotAcquireLockException;
  * {@code DistributedLock}.
  * <p>
  * All methods that acquire the lock throw a {@link CannotAcquireLockException} if there
- * is no quorum of masters.
+ * is no quorum of masters. With a {@linkplain RedLockRegistry#setRenewalTaskScheduler
+ * renewal scheduler}, a {@code ttl} does not limit how long the lock is held.
  *
  * @since 0.1.0
  */

@@ -45,7 +45,7 @@ import org.springframework.core.ReactiveAdapter;
  * <p>
  * A {@link Hold} acquires and releases the lock, and a {@link Receiver} stands between
  * the work and the caller. While the caller waits for the lock, a cancellation ends the
- * acquisition ({@link Hold#acquire}). Later, it first stops the work or the fallback
+ * acquisition ({@link Hold#acquire}). Later, it first stops the work
  * ({@link Receiver#cancel}), and then releases the lock ({@link Hold#cancel}).
  */
 final class ReactiveExecution implements Execution {

@@ -280,6 +280,16 @@ class FutureTests {
 	}
 
 	@Test
+	void failsOnLossIfConfiguredEvenIfTheStageCannotBeCancelled() throws Exception {
+		CompletableFuture<String> work = new CompletableFuture<>();
+		CompletionStage<String> result = this.jobs.interrupted(work::minimalCompletionStage);
+		loseLock("interrupted");
+		assertThat(result).failsWithin(SOON)
+			.withThrowableOfType(ExecutionException.class)
+			.withCauseInstanceOf(LeaseLostException.class);
+	}
+
+	@Test
 	void interruptsTheRunningMethodOnLossIfConfigured() throws Exception {
 		CompletableFuture<String> result = this.jobs.interrupted(() -> {
 			new CountDownLatch(1).await();
