@@ -157,6 +157,11 @@ public final class NemesisClient {
 	}
 
 	private void executeCommands() throws Exception {
+		// a pause of this process would let a later attempt to connect time out
+		for (int i = 0; i < THREADS; i++) {
+			addWorker(new Ledger(this.database), this::lockAndWrite);
+		}
+		addWorker(new Ledger(this.database), this::record);
 		print(READY);
 		BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
 		for (String command = commands.readLine(); command != null; command = commands.readLine()) {
@@ -180,15 +185,12 @@ public final class NemesisClient {
 
 	private void work() {
 		this.working = true;
-		for (int i = 0; i < THREADS; i++) {
-			start(this::lockAndWrite);
-		}
-		start(this::record);
+		this.workers.forEach(Thread::start);
 	}
 
-	private void start(Work work) {
+	private void addWorker(Ledger ledger, Work work) {
 		Thread thread = new Thread(() -> {
-			try (Ledger ledger = new Ledger(this.database)) {
+			try (ledger) {
 				work.in(ledger);
 			}
 			catch (Throwable ex) {
@@ -198,7 +200,6 @@ public final class NemesisClient {
 		});
 		this.workers.add(thread);
 		thread.setDaemon(true);
-		thread.start();
 	}
 
 	private void stop() throws InterruptedException {
