@@ -33,7 +33,7 @@ final class Hold {
 
 	private final LossInterrupt interrupt;
 
-	/** How long the last request keeps the lock. */
+	/** The last limit that was requested, or {@code null} if there was none. */
 	private volatile @Nullable Duration ttl;
 
 	/** The hold count. Only used by this thread. */
@@ -64,17 +64,17 @@ final class Hold {
 	}
 
 	/**
-	 * Renew the lock.
-	 * @param other how long to hold the lock from now on, or {@code null} for as long as
-	 * the last time
+	 * Renew the lock for its limit, if it has one. A request can replace the limit, but
+	 * not remove it.
+	 * @param requested the new limit, or {@code null} if the request sets none
 	 * @throws RedLockException if the lock was not renewed
 	 */
-	void renew(@Nullable Duration other) {
-		if (other != null) {
+	void renew(@Nullable Duration requested) {
+		if (requested != null) {
 			// the lease keeps its new limit even if the masters do not confirm it
-			this.ttl = other;
+			this.ttl = requested;
 		}
-		Duration limit = (other != null) ? other : this.ttl;
+		Duration limit = (requested != null) ? requested : this.ttl;
 		if (limit != null) {
 			this.lease.holdBetween(Duration.ZERO, limit);
 		}

@@ -137,7 +137,7 @@ public final class RedLockRegistry implements ExpirableLockRegistry, RenewableLo
 	}
 
 	/**
-	 * Return how long a lock is held, or {@code null} for no limit.
+	 * Return the limit that a request sets on the hold time, or {@code null} for none.
 	 * @throws IllegalArgumentException if the requested time is too short
 	 */
 	@Nullable Duration effectiveTtl(@Nullable Duration requested) {

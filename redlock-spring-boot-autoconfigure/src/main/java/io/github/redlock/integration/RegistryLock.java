@@ -226,8 +226,7 @@ public class RegistryLock implements Lock {
 	/**
 	 * Acquire the lock again on the thread that holds it, and renew a limited lease.
 	 * @param hold the hold of this thread
-	 * @param ttl how long to hold the lock from now on, or {@code null} for as long as
-	 * the last time
+	 * @param ttl the new limit, or {@code null} if the request sets none
 	 * @return {@code false} if the lock was lost, which has interrupted this thread
 	 */
 	private boolean reenter(Hold hold, @Nullable Duration ttl) {

@@ -84,15 +84,15 @@ public final class LossInterrupt {
 	}
 
 	private void setFlag() {
-		if (!isFlagSetByOtherCode()) {
+		// an interrupt by other code, such as a shutdown, must outlast the work
+		if (!this.worker.thread.isInterrupted() || isFlagSetByALoss()) {
 			this.sent = true;
 		}
 		this.worker.thread.interrupt();
 	}
 
-	// such an interrupt, for instance by a shutdown, must survive the end of the work
-	private boolean isFlagSetByOtherCode() {
-		return this.worker.thread.isInterrupted() && unhandledLosses().stream().noneMatch(LossInterrupt::isSent);
+	private boolean isFlagSetByALoss() {
+		return unhandledLosses().stream().anyMatch(LossInterrupt::isSent);
 	}
 
 	private Collection<LossInterrupt> unhandledLosses() {
