@@ -24,7 +24,9 @@ import io.github.redlock.Lease;
 import io.github.redlock.LeaseLostException;
 import io.github.redlock.LockBusyException;
 import io.github.redlock.QuorumUnavailableException;
+import io.github.redlock.RedLockException;
 import io.github.redlock.RedLockListener;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -162,6 +164,41 @@ class AtLeastTests {
 			.isThrownBy(() -> lease.holdBetween(Duration.ZERO, SOON));
 		this.world.run(Duration.ofMillis(40));
 		assertThat(lease.remaining()).isPositive().isLessThan(SOON);
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void newMinimumAppliesIfTheLeaseIsClosedBeforeItsRenewalBegins(boolean renew) {
+		Lease lease = this.client.lock("a").lease(Duration.ofSeconds(1)).renew(renew).acquire();
+		CompletableFuture<Lease> next = this.client.lock("a").acquireAsync();
+		closeDuring(lease, () -> lease.holdBetween(AT_LEAST, AT_LEAST.multipliedBy(2)));
+		this.world.run(AT_LEAST.minus(SOON));
+		assertThat(next).isNotDone();
+		this.world.run(SOON.multipliedBy(2));
+		assertThat(next).isCompleted();
+	}
+
+	@Test
+	void removedMinimumFreesTheLockIfTheLeaseIsClosedBeforeItsRenewalBegins() {
+		Lease lease = this.client.lock("a").atLeast(AT_LEAST).acquire();
+		closeDuring(lease, () -> lease.holdBetween(Duration.ZERO, AT_LEAST));
+		this.world.run(SOON);
+		assertThat(this.world.holder("a")).isNull();
+	}
+
+	// the interrupt ends the wait for the renewal, which stays queued in the event loop
+	private void closeDuring(Lease lease, ThrowingCallable renewal) {
+		this.world.whileLoopIsBusy(this.locks, () -> {
+			Thread.currentThread().interrupt();
+			try {
+				assertThatExceptionOfType(RedLockException.class).isThrownBy(renewal)
+					.withMessageContaining("Interrupted");
+			}
+			finally {
+				Thread.interrupted();
+			}
+			lease.closeAsync();
+		});
 	}
 
 	@Test
