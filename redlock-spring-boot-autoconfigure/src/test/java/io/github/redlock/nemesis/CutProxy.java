@@ -19,13 +19,16 @@ package io.github.redlock.nemesis;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+
+import static org.awaitility.Awaitility.await;
 
 /**
  * A proxy between a client and a master that simulates network faults.
@@ -81,16 +84,13 @@ final class CutProxy implements AutoCloseable {
 	}
 
 	private ServerSocket listen() {
-		try {
-			ServerSocket socket = new ServerSocket();
-			socket.setReuseAddress(true);
-			socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), this.port));
-			start(() -> accept(socket));
-			return socket;
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
+		// a closed socket keeps its port until its thread has returned from accept()
+		ServerSocket socket = await().pollInSameThread()
+			.pollDelay(Duration.ZERO)
+			.ignoreException(BindException.class)
+			.until(() -> new ServerSocket(this.port, 0, InetAddress.getLoopbackAddress()), ServerSocket::isBound);
+		start(() -> accept(socket));
+		return socket;
 	}
 
 	private void accept(ServerSocket socket) {

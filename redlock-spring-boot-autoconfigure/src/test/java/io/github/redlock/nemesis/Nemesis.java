@@ -243,8 +243,8 @@ final class Nemesis {
 			case WIPE -> inject(kind, target, faulty, Duration.ZERO, master::wipe, () -> {
 			});
 			case HANG -> inject(kind, target, faulty, between(100, 3000), master::hang, master::resume);
-			case CLOCK -> inject(kind, target, faulty, between(100, 3000), () -> this.clocks.set(master, anyStep()),
-					() -> correctClock(master));
+			case CLOCK -> inject(kind, target, faulty, between(100, 3000), () -> stepClock(master, anyStep()),
+					() -> stepClock(master, Duration.ZERO));
 			default -> inject(kind, target, faulty, between(100, 3000),
 					() -> set(toMaster, LinkState.valueOf(kind.name())), () -> set(toMaster, LinkState.OPEN));
 		}
@@ -256,9 +256,13 @@ final class Nemesis {
 	}
 
 	// until a process notices the step, the votes of the master do not count
-	private void correctClock(RedisMaster master) {
-		this.clocks.set(master, Duration.ZERO);
-		await().until(() -> !isVoting(MasterProbe.of(master)));
+	private void stepClock(RedisMaster master, Duration offset) {
+		this.clocks.set(master, offset);
+		await().pollInSameThread().until(() -> {
+			// all clients may be paused or cut off
+			repairUntil(System.nanoTime());
+			return !isVoting(MasterProbe.of(master));
+		});
 	}
 
 	private void failMajority(Kind kind, List<Integer> indexes) {
