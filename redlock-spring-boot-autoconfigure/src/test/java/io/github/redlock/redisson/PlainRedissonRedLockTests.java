@@ -119,6 +119,8 @@ class PlainRedissonRedLockTests {
 	void isNotifiedOfAReleaseByThisLibrary() {
 		contexts.run((context) -> {
 			Lease lease = context.getBean(RedLockClient.class).lock("orders:3").acquire();
+			// the majority need not include this master
+			await().until(clients.get(0).getLock("lock:orders:3")::isLocked);
 			CompletableFuture<Duration> waited = CompletableFuture.supplyAsync(() -> {
 				long start = System.nanoTime();
 				RLock plain = clients.get(0).getLock("lock:orders:3");

@@ -145,6 +145,8 @@ class BasicsTests extends TwoInstances {
 	@Test
 	void inspectionDoesNotDateALockWhoseTokenHasExpired() {
 		try (Lease lease = this.one.lock(this.key).acquire()) {
+			soon().until(() -> holders(this.key) == 5);
+			this.one.awaitMasters();
 			probes().forEach((master) -> master.command("DEL", "redlock:token:" + stored(this.key)));
 			assertThat(this.other.client().inspect(this.key).orElseThrow().since()).isNull();
 			assertThat(lease.isValid()).isTrue();

@@ -53,11 +53,10 @@ class RestartTests {
 				Instance one = instance(masters, 5);
 				Instance other = instance(masters, 5)) {
 			one.lock("warm").acquire().close();
-			probe(masters, 2).command("SET", KEY, "foreign");
 			Lease lease = one.lock("key").lease(Duration.ofSeconds(5)).renew(false).acquire();
-			// the third stores the lock as soon as it is free, but not after a third of
-			// the lease
-			Awaitility.await().pollDelay(Duration.ofMillis(1800)).until(lease::isValid);
+			TwoInstances.soon().until(() -> MasterProbe.holders(masters, KEY) == 3);
+			one.awaitMasters();
+			// without renewals, the holder does not notice this, and repairs nothing
 			probe(masters, 2).command("DEL", KEY);
 			masters.get(1).restart();
 			// two of three masters are free now

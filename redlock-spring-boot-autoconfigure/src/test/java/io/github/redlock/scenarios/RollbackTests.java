@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.github.redlock.Lease;
 import io.github.redlock.QuorumUnavailableException;
@@ -73,11 +74,18 @@ class RollbackTests extends TwoInstances {
 				assertThat(instance.lock(this.key).waitFor(Duration.ZERO).tryAcquire()).isEmpty();
 				return acquire.isUnderWay();
 			});
-			String tombstones = "return #redis.call('keys', 'redlock:void:" + stored(this.key) + ":*')";
-			soon().until(() -> probe(4).command("EVAL", tombstones, "0").equals(":1"));
+			// further requests may have been lost with the connection
+			soon().until(() -> ownersOfTombstones(4).anyMatch(acquire::contains));
 			assertThat(acquire.arrive()).isNotEmpty();
 			assertThat(probe(4).command("EXISTS", stored(this.key))).isEqualTo(":0");
 		}
+	}
+
+	private Stream<String> ownersOfTombstones(int master) {
+		String prefix = "redlock:void:" + stored(this.key) + ":";
+		String names = probe(master).command("EVAL", "return table.concat(redis.call('keys', ARGV[1]), '\\n')", "0",
+				prefix + "*");
+		return names.lines().map((name) -> name.substring(prefix.length()));
 	}
 
 	@Test

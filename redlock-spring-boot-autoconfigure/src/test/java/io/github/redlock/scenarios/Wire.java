@@ -147,13 +147,18 @@ final class Wire implements AutoCloseable {
 
 		private final CompletableFuture<Arrival> arrival = new CompletableFuture<>();
 
+		private volatile String content = "";
+
 		private Delayed(List<String> texts) {
 			this.texts = texts;
 		}
 
-		private boolean matches(byte[] request) {
-			String content = new String(request, StandardCharsets.UTF_8);
-			return this.texts.stream().allMatch(content::contains);
+		private boolean matches(String request) {
+			return this.texts.stream().allMatch(request::contains);
+		}
+
+		boolean contains(String text) {
+			return this.content.contains(text);
 		}
 
 		boolean isUnderWay() {
@@ -197,7 +202,9 @@ final class Wire implements AutoCloseable {
 			for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
 				byte[] request = Arrays.copyOf(buffer, n);
 				Delayed delayed = Wire.this.pending;
-				if (delayed != null && delayed.matches(request)) {
+				String content = new String(request, StandardCharsets.UTF_8);
+				if (delayed != null && delayed.matches(content)) {
+					delayed.content = content;
 					Wire.this.pending = null;
 					this.broken = true;
 					this.client.close();

@@ -170,9 +170,9 @@ class BrowserTests {
 	}
 
 	private void press(String id) {
-		WebElement button = this.browser.findElement(By.id(id));
-		await(button::isEnabled);
-		button.click();
+		// the page adds the buttons of the masters after it has loaded
+		await(() -> this.browser.findElements(By.id(id)).stream().anyMatch(WebElement::isEnabled));
+		this.browser.findElement(By.id(id)).click();
 	}
 
 	private String text(String id) {
