@@ -76,7 +76,7 @@ class RollbackTests extends TwoInstances {
 			});
 			// further requests may have been lost with the connection
 			soon().until(() -> ownersOfTombstones(4).anyMatch(acquire::contains));
-			assertThat(acquire.arrive()).isNotEmpty();
+			assertThat(acquire.arrive()).contains("released");
 			assertThat(probe(4).command("EXISTS", stored(this.key))).isEqualTo(":0");
 		}
 	}

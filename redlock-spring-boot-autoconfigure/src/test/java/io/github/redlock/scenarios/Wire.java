@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 import io.github.redlock.test.RedisMaster;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 final class Wire implements AutoCloseable {
 
 	private static final int BUFFER_SIZE = 1 << 16;
+
+	/** The start of a command in RESP: an array of bulk strings. */
+	private static final Pattern COMMAND_START = Pattern.compile("(?=\\*\\d+\r\n\\$)");
 
 	private final int masterPort;
 
@@ -147,18 +151,22 @@ final class Wire implements AutoCloseable {
 
 		private final CompletableFuture<Arrival> arrival = new CompletableFuture<>();
 
-		private volatile String content = "";
+		private volatile String command = "";
 
 		private Delayed(List<String> texts) {
 			this.texts = texts;
 		}
 
-		private boolean matches(String request) {
-			return this.texts.stream().allMatch(request::contains);
+		// the bytes may also contain a later command, which would undo this one
+		private @Nullable String findIn(byte[] received) {
+			return COMMAND_START.splitAsStream(new String(received, StandardCharsets.ISO_8859_1))
+				.filter((command) -> this.texts.stream().allMatch(command::contains))
+				.findFirst()
+				.orElse(null);
 		}
 
 		boolean contains(String text) {
-			return this.content.contains(text);
+			return this.command.contains(text);
 		}
 
 		boolean isUnderWay() {
@@ -202,13 +210,13 @@ final class Wire implements AutoCloseable {
 			for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
 				byte[] request = Arrays.copyOf(buffer, n);
 				Delayed delayed = Wire.this.pending;
-				String content = new String(request, StandardCharsets.UTF_8);
-				if (delayed != null && delayed.matches(content)) {
-					delayed.content = content;
+				String command = (delayed != null) ? delayed.findIn(request) : null;
+				if (delayed != null && command != null) {
+					delayed.command = command;
 					Wire.this.pending = null;
 					this.broken = true;
 					this.client.close();
-					delayed.arrival.complete(() -> arrive(request));
+					delayed.arrival.complete(() -> arrive(command.getBytes(StandardCharsets.ISO_8859_1)));
 					return;
 				}
 				Thread.sleep(Wire.this.requestDelay.toMillis());
