@@ -259,9 +259,12 @@ final class Nemesis {
 	private void stepClock(RedisMaster master, Duration offset) {
 		this.clocks.set(master, offset);
 		await().pollInSameThread().until(() -> {
-			// all clients may be paused or cut off
+			if (!isVoting(MasterProbe.of(master))) {
+				return true;
+			}
+			// paused or cut off clients notice nothing until they are repaired
 			repairUntil(System.nanoTime());
-			return !isVoting(MasterProbe.of(master));
+			return false;
 		});
 	}
 

@@ -171,7 +171,7 @@ class AtLeastTests {
 	void newMinimumAppliesIfTheLeaseIsClosedBeforeItsRenewalBegins(boolean renew) {
 		Lease lease = this.client.lock("a").lease(Duration.ofSeconds(1)).renew(renew).acquire();
 		CompletableFuture<Lease> next = this.client.lock("a").acquireAsync();
-		closeDuring(lease, () -> lease.holdBetween(AT_LEAST, AT_LEAST.multipliedBy(2)));
+		closeWithQueuedRenewal(lease, () -> lease.holdBetween(AT_LEAST, AT_LEAST.multipliedBy(2)));
 		this.world.run(AT_LEAST.minus(SOON));
 		assertThat(next).isNotDone();
 		this.world.run(SOON.multipliedBy(2));
@@ -181,13 +181,13 @@ class AtLeastTests {
 	@Test
 	void removedMinimumFreesTheLockIfTheLeaseIsClosedBeforeItsRenewalBegins() {
 		Lease lease = this.client.lock("a").atLeast(AT_LEAST).acquire();
-		closeDuring(lease, () -> lease.holdBetween(Duration.ZERO, AT_LEAST));
+		closeWithQueuedRenewal(lease, () -> lease.holdBetween(Duration.ZERO, AT_LEAST));
 		this.world.run(SOON);
 		assertThat(this.world.holder("a")).isNull();
 	}
 
 	// the interrupt ends the wait for the renewal, which stays queued in the event loop
-	private void closeDuring(Lease lease, ThrowingCallable renewal) {
+	private void closeWithQueuedRenewal(Lease lease, ThrowingCallable renewal) {
 		this.world.whileLoopIsBusy(this.locks, () -> {
 			Thread.currentThread().interrupt();
 			try {

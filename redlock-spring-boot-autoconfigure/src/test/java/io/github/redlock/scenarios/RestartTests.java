@@ -53,11 +53,12 @@ class RestartTests {
 				Instance one = instance(masters, 5);
 				Instance other = instance(masters, 5)) {
 			one.lock("warm").acquire().close();
+			masters.forEach((master) -> TwoInstances.soon().until(() -> one.seesVote(master)));
 			Lease lease = one.lock("key").lease(Duration.ofSeconds(5)).renew(false).acquire();
 			TwoInstances.soon().until(() -> MasterProbe.holders(masters, KEY) == 3);
 			one.awaitMasters();
 			// without renewals, the holder does not notice this, and repairs nothing
-			probe(masters, 2).command("DEL", KEY);
+			probe(masters, 2).command("DEL", KEY, "redlock:token:" + KEY);
 			masters.get(1).restart();
 			// two of three masters are free now
 			assertThat(MasterProbe.holders(masters, KEY)).isEqualTo(1);
