@@ -91,7 +91,8 @@ class ArchitectureTests {
 			.resideInAnyPackage(ROOT + ".quorum..", ROOT + ".memory..")
 			.should()
 			.onlyDependOnClassesThat()
-			.resideInAnyPackage(ROOT, ROOT + ".quorum..", ROOT + ".memory..", "java..", "org.jspecify..")
+			.resideInAnyPackage(ROOT, ROOT + ".quorum..", ROOT + ".memory..", ROOT + ".support", "java..",
+					"org.jspecify..")
 			.check(CLASSES);
 	}
 

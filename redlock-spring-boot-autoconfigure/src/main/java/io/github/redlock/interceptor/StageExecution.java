@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.github.redlock.LeaseScope;
 import io.github.redlock.RedLockException;
+import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,7 +89,7 @@ final class StageExecution implements Execution {
 					refusal = ex;
 				}
 			}
-			complete(checked, result, refusal);
+			Futures.complete(checked, result, refusal);
 		});
 		return checked;
 	}
@@ -104,7 +105,7 @@ final class StageExecution implements Execution {
 		AtomicBoolean lost = new AtomicBoolean();
 		stage.whenComplete((result, failure) -> {
 			if (!lost.get()) {
-				complete(guarded, result, failure);
+				Futures.complete(guarded, result, failure);
 			}
 		});
 		Runnable removal = invocation.onLost(() -> {
@@ -125,7 +126,7 @@ final class StageExecution implements Execution {
 			LockedCall call, GuardedInvocation invocation, @Nullable LeaseScope callerScope) {
 		CompletableFuture<@Nullable Object> outcome = new CompletableFuture<>();
 		// also a timeout of the caller ends the acquisition
-		outcome.whenComplete((result, failure) -> complete(locked, result, failure));
+		outcome.whenComplete((result, failure) -> Futures.complete(locked, result, failure));
 		locked.whenComplete((result, failure) -> {
 			if (failure instanceof RedLockException refusal && !invocation.isStarted() && call.handles(refusal)) {
 				// the leases of the caller also cover the fallback
@@ -134,7 +135,7 @@ final class StageExecution implements Execution {
 				}
 			}
 			else {
-				complete(outcome, result, failure);
+				Futures.complete(outcome, result, failure);
 			}
 		});
 		return outcome;
@@ -145,8 +146,8 @@ final class StageExecution implements Execution {
 		try {
 			CompletionStage<@Nullable Object> stage = stage(call.handle(refusal));
 			if (stage != null) {
-				cancelWith(outcome, stage);
-				stage.whenComplete((result, failure) -> complete(outcome, result, failure));
+				Futures.onCancel(outcome, (cancellation) -> stage.toCompletableFuture().cancel(true));
+				stage.whenComplete((result, failure) -> Futures.complete(outcome, result, failure));
 			}
 			else {
 				outcome.complete(null);
@@ -172,24 +173,6 @@ final class StageExecution implements Execution {
 			}
 
 		};
-	}
-
-	private static void cancelWith(CompletableFuture<?> future, CompletionStage<?> work) {
-		future.whenComplete((result, failure) -> {
-			if (future.isCancelled()) {
-				work.toCompletableFuture().cancel(true);
-			}
-		});
-	}
-
-	private static void complete(CompletableFuture<@Nullable Object> future, @Nullable Object result,
-			@Nullable Throwable failure) {
-		if (failure != null) {
-			future.completeExceptionally(failure);
-		}
-		else {
-			future.complete(result);
-		}
 	}
 
 }

@@ -31,8 +31,8 @@ import io.github.redlock.quorum.time.CallbackExecutor;
 import io.github.redlock.quorum.time.CallbackPool;
 import io.github.redlock.quorum.time.DaemonThreadFactory;
 import io.github.redlock.quorum.time.EventLoop;
-import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Timer;
+import io.github.redlock.support.Futures;
 
 /**
  * Keeps locks in the memory of this JVM instead of on Redis masters, for tests only:

@@ -27,7 +27,7 @@ import java.util.function.Function;
 import io.github.redlock.Lease;
 import io.github.redlock.LeaseLostException;
 import io.github.redlock.LeaseScope;
-import io.github.redlock.quorum.time.Futures;
+import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -29,9 +29,9 @@ import io.github.redlock.quorum.round.Grant;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Round;
 import io.github.redlock.quorum.time.Durations;
-import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Moment;
 import io.github.redlock.quorum.time.Timer;
+import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**

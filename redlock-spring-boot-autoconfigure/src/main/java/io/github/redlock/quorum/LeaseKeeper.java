@@ -32,9 +32,9 @@ import io.github.redlock.quorum.round.QuorumCall;
 import io.github.redlock.quorum.round.QuorumSettings;
 import io.github.redlock.quorum.round.Round;
 import io.github.redlock.quorum.time.Durations;
-import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Moment;
 import io.github.redlock.quorum.time.Timer;
+import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**

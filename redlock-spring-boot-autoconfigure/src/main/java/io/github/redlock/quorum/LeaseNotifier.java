@@ -29,7 +29,7 @@ import io.github.redlock.LeaseScope;
 import io.github.redlock.LockBusyException;
 import io.github.redlock.RedLockListener;
 import io.github.redlock.quorum.time.CallbackExecutor;
-import io.github.redlock.quorum.time.Futures;
+import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -44,7 +44,7 @@ import io.github.redlock.quorum.round.QuorumSettings;
 import io.github.redlock.quorum.time.CallbackExecutor;
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
-import io.github.redlock.quorum.time.Futures;
+import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -26,7 +26,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 import io.github.redlock.quorum.master.ErrorReplyException;
-import io.github.redlock.quorum.time.Futures;
+import io.github.redlock.support.Futures;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;

@@ -27,7 +27,7 @@ import io.github.redlock.quorum.master.Masters;
 import io.github.redlock.quorum.round.QuorumSettings;
 import io.github.redlock.quorum.time.CallbackExecutor;
 import io.github.redlock.quorum.time.EventLoop;
-import io.github.redlock.quorum.time.Futures;
+import io.github.redlock.support.Futures;
 import org.redisson.client.codec.StringCodec;
 import org.redisson.config.BaseConfig;
 import org.redisson.config.BaseMasterSlaveServersConfig;

@@ -27,8 +27,8 @@ import java.util.function.Consumer;
 
 import io.github.redlock.quorum.master.OutageLogger;
 import io.github.redlock.quorum.time.Clocks;
-import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Timer;
+import io.github.redlock.support.Futures;
 import io.netty.channel.Channel;
 import org.jspecify.annotations.Nullable;
 import org.redisson.client.protocol.RedisCommands;

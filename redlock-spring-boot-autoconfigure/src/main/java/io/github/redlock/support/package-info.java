@@ -15,7 +15,7 @@
  */
 
 /**
- * What annotated methods and the lock registry share. Not for use by applications.
+ * Utilities that several packages share. Not for use by applications.
  */
 @NullMarked
 package io.github.redlock.support;

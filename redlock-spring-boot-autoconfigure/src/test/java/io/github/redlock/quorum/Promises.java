@@ -34,7 +34,7 @@ import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.round.QuorumSettings;
 import io.github.redlock.quorum.round.Round;
 import io.github.redlock.quorum.time.Durations;
-import io.github.redlock.quorum.time.Futures;
+import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeoutException;
 import io.github.redlock.LockHolder;
 import io.github.redlock.quorum.master.MasterChannel.NotSentException;
 import io.github.redlock.quorum.master.MasterStatus.Condition;
-import io.github.redlock.quorum.time.Futures;
+import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**

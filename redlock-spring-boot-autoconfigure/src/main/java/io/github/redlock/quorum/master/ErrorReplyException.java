@@ -16,7 +16,7 @@
 
 package io.github.redlock.quorum.master;
 
-import io.github.redlock.quorum.time.Futures;
+import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**

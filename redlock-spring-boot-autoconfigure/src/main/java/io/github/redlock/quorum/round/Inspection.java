@@ -35,7 +35,7 @@ import io.github.redlock.quorum.master.AcquireReply.Unknown;
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.master.MasterStatus;
 import io.github.redlock.quorum.master.MasterStatus.Condition;
-import io.github.redlock.quorum.time.Futures;
+import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -29,9 +29,9 @@ import io.github.redlock.quorum.master.AcquireReply.Unknown;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.time.Durations;
-import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Moment;
 import io.github.redlock.quorum.time.Timer;
+import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**

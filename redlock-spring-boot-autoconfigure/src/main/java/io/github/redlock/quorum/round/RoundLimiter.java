@@ -26,8 +26,8 @@ import java.util.function.Supplier;
 
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
-import io.github.redlock.quorum.time.Futures;
 import io.github.redlock.quorum.time.Timer;
+import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -27,6 +27,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
+import io.github.redlock.support.Futures;
+
 /**
  * Runs callbacks on as many threads as necessary, since one may wait for another.
  * <p>

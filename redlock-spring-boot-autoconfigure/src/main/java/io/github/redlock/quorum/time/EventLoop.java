@@ -27,6 +27,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
+import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**

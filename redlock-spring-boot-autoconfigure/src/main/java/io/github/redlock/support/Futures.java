@@ -14,7 +14,7 @@
  * limitations under the License.
  */
 
-package io.github.redlock.quorum.time;
+package io.github.redlock.support;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -101,7 +101,8 @@ public final class Futures {
 		return (failure instanceof CompletionException && failure.getCause() != null) ? failure.getCause() : failure;
 	}
 
-	public static <T> boolean complete(CompletableFuture<T> future, T value, @Nullable Throwable failure) {
+	public static <T extends @Nullable Object> boolean complete(CompletableFuture<T> future, T value,
+			@Nullable Throwable failure) {
 		return (failure != null) ? future.completeExceptionally(failure) : future.complete(value);
 	}
 
