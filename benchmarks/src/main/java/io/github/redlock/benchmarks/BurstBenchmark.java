@@ -16,6 +16,8 @@
 
 package io.github.redlock.benchmarks;
 
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -107,6 +109,7 @@ public final class BurstBenchmark {
 		List<Lease> renewed = IntStream.range(0, RENEWED)
 			.mapToObj((i) -> this.client.lock("renewed:" + i).lease(RENEWED_LEASE).acquire())
 			.toList();
+		long collectedBefore = collectionMillis();
 		long start = System.nanoTime();
 		CompletableFuture<Long> end = CompletableFuture.runAsync(burst).thenApply((done) -> System.nanoTime());
 		long leastMillis = Long.MAX_VALUE;
@@ -116,9 +119,17 @@ public final class BurstBenchmark {
 			}
 			Thread.sleep(CHECK_MILLIS);
 		}
-		System.out.printf("%-24s %5.1f s; renewed leases: %d lost, at least %d ms left%n", name,
-				(end.join() - start) / 1e9, renewed.stream().filter(Lease::isLost).count(), leastMillis);
+		System.out.printf("%-24s %5.1f s, %d ms of garbage collection; renewed leases: %d lost, at least %d ms left%n",
+				name, (end.join() - start) / 1e9, collectionMillis() - collectedBefore,
+				renewed.stream().filter(Lease::isLost).count(), leastMillis);
 		release(renewed);
+	}
+
+	private static long collectionMillis() {
+		return ManagementFactory.getGarbageCollectorMXBeans()
+			.stream()
+			.mapToLong(GarbageCollectorMXBean::getCollectionTime)
+			.sum();
 	}
 
 }

@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import io.github.redlock.Lease;
 import io.github.redlock.LeaseScope;
 import io.github.redlock.RedLockException;
+import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.reactivestreams.Subscription;
@@ -325,7 +326,7 @@ final class ReactiveExecution implements Execution {
 			}
 			// also cancels workEnded, and so releases a lock that the sink has dropped
 			sink.onCancel(() -> task.cancel(true));
-			task.whenComplete((done, failure) -> {
+			Futures.onComplete(task, (done, failure) -> {
 				if (failure == null) {
 					this.released.complete(null);
 				}
@@ -345,7 +346,7 @@ final class ReactiveExecution implements Execution {
 		private CompletableFuture<?> loss() {
 			CompletableFuture<@Nullable Void> loss = new CompletableFuture<>();
 			Runnable removal = this.invocation.onLost(() -> loss.complete(null));
-			this.workEnded.whenComplete((done, failure) -> removal.run());
+			Futures.onComplete(this.workEnded, (done, failure) -> removal.run());
 			return loss;
 		}
 

@@ -79,7 +79,7 @@ final class StageExecution implements Execution {
 	private static CompletionStage<@Nullable Object> checkResult(CompletionStage<@Nullable Object> stage,
 			LockedMethod method) {
 		CompletableFuture<@Nullable Object> checked = futureFor(stage);
-		stage.whenComplete((result, failure) -> {
+		Futures.onComplete(stage, (result, failure) -> {
 			Throwable refusal = failure;
 			if (failure == null) {
 				try {
@@ -103,7 +103,7 @@ final class StageExecution implements Execution {
 			GuardedInvocation invocation) {
 		CompletableFuture<@Nullable Object> guarded = futureFor(stage);
 		AtomicBoolean lost = new AtomicBoolean();
-		stage.whenComplete((result, failure) -> {
+		Futures.onComplete(stage, (result, failure) -> {
 			if (!lost.get()) {
 				Futures.complete(guarded, result, failure);
 			}
@@ -118,7 +118,7 @@ final class StageExecution implements Execution {
 				guarded.completeExceptionally(invocation.lostException());
 			}
 		});
-		guarded.whenComplete((result, failure) -> removal.run());
+		Futures.onComplete(guarded, (result, failure) -> removal.run());
 		return guarded;
 	}
 
@@ -126,8 +126,8 @@ final class StageExecution implements Execution {
 			LockedCall call, GuardedInvocation invocation, @Nullable LeaseScope callerScope) {
 		CompletableFuture<@Nullable Object> outcome = new CompletableFuture<>();
 		// also a timeout of the caller ends the acquisition
-		outcome.whenComplete((result, failure) -> Futures.complete(locked, result, failure));
-		locked.whenComplete((result, failure) -> {
+		Futures.onComplete(outcome, (result, failure) -> Futures.complete(locked, result, failure));
+		Futures.onComplete(locked, (result, failure) -> {
 			if (failure instanceof RedLockException refusal && !invocation.isStarted() && call.handles(refusal)) {
 				// the leases of the caller also cover the fallback
 				try (LeaseScope scope = LeaseScope.openAsync(List.of(), callerScope)) {
@@ -147,7 +147,7 @@ final class StageExecution implements Execution {
 			CompletionStage<@Nullable Object> stage = stage(call.handle(refusal));
 			if (stage != null) {
 				Futures.onCancel(outcome, (cancellation) -> stage.toCompletableFuture().cancel(true));
-				stage.whenComplete((result, failure) -> Futures.complete(outcome, result, failure));
+				Futures.onComplete(stage, (result, failure) -> Futures.complete(outcome, result, failure));
 			}
 			else {
 				outcome.complete(null);

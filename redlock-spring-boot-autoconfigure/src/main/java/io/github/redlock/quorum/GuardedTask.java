@@ -132,16 +132,20 @@ final class GuardedTask {
 			return result;
 		}
 		CompletableFuture<HeldLease> acquisition = new CompletableFuture<>();
-		result.whenComplete((value, failure) -> acquisition.cancel(false));
+		Futures.onComplete(result, (value, failure) -> acquisition.cancel(false));
 		// before the acquisition begins, so that the task runs on the executor
-		acquisition.thenAccept((lease) -> {
-			if (result.isDone()) {
+		acquisition.handle((lease, failure) -> {
+			if (failure != null) {
+				result.completeExceptionally(Futures.unwrap(failure));
+			}
+			else if (result.isDone()) {
 				lease.discard();
 			}
 			else {
 				add(lease);
 				begin(task, result);
 			}
+			return null;
 		}).exceptionally((failure) -> {
 			result.completeExceptionally(Futures.unwrap(failure));
 			return null;
@@ -160,7 +164,7 @@ final class GuardedTask {
 						+ " must not return null instead of a CompletionStage");
 			}
 			Futures.onCancel(result, (failure) -> cancel(stage));
-			stage.whenComplete((value, failure) -> closeAsync(result, value, failure));
+			Futures.onComplete(stage, (value, failure) -> closeAsync(result, value, failure));
 		}
 		catch (Throwable ex) {
 			closeAsync(result, null, ex);
@@ -185,7 +189,7 @@ final class GuardedTask {
 		this.cancellation.thenRun(() -> {
 			LeaseLostException lost = lost();
 			CompletableFuture<Void> closed = this.missing.isEmpty() ? Futures.done() : this.leases.get(0).closeAsync();
-			closed.whenComplete((released, noThread) -> {
+			Futures.onComplete(closed, (released, noThread) -> {
 				if (failure != null && lost != null) {
 					addLoss(Futures.unwrap(failure), lost);
 				}

@@ -129,21 +129,16 @@ public final class QuorumLocks implements AutoCloseable {
 	void acquireFor(CompletableFuture<? super HeldLease> future, List<String> keys, LockOptions options) {
 		boolean reported = LeaseNotifier.reportsLocks();
 		CompletableFuture<HeldLease> acquisition = begin(keys, options);
-		future.whenComplete((lease, failure) -> acquisition.cancel(false));
-		acquisition.whenCompleteAsync((lease, failure) -> {
-			if (future.isDone()) {
-				acquisition.thenAccept(HeldLease::discard);
+		Futures.onComplete(future, (lease, failure) -> acquisition.cancel(false));
+		acquisition.handleAsync((lease, failure) -> {
+			if (failure == null) {
+				deliver(lease, future, reported);
 			}
-			else if (failure != null) {
+			else if (!future.isDone()) {
 				this.notifier.failed(failure, reported);
 				future.completeExceptionally(failure);
 			}
-			else if (!this.notifier.deliver(lease, reported)) {
-				future.completeExceptionally(notDelivered(keys));
-			}
-			else if (!future.complete(lease)) {
-				lease.discard();
-			}
+			return null;
 		}, this.notifier.callbacks()).exceptionally((failure) -> {
 			// if the executor rejects the callback, the caller has not been notified yet
 			future.completeExceptionally(failure);
@@ -152,6 +147,18 @@ public final class QuorumLocks implements AutoCloseable {
 			}
 			return null;
 		});
+	}
+
+	private void deliver(HeldLease lease, CompletableFuture<? super HeldLease> future, boolean reported) {
+		if (future.isDone()) {
+			lease.discard();
+		}
+		else if (!this.notifier.deliver(lease, reported)) {
+			future.completeExceptionally(notDelivered(lease.keys()));
+		}
+		else if (!future.complete(lease)) {
+			lease.discard();
+		}
 	}
 
 	/**

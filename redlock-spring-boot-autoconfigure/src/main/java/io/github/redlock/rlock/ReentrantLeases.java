@@ -28,6 +28,7 @@ import io.github.redlock.Lease;
 import io.github.redlock.LockBusyException;
 import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.RedLockClient.LockSpec;
+import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -312,7 +313,7 @@ final class ReentrantLeases {
 		}
 
 		private void start() {
-			this.result.whenComplete((value, failure) -> end());
+			Futures.onComplete(this.result, (value, failure) -> end());
 			requestLease();
 		}
 
@@ -333,7 +334,7 @@ final class ReentrantLeases {
 			try {
 				CompletableFuture<Lease> next = this.lock.acquireAsync();
 				this.request = next;
-				next.whenComplete(this::onReply);
+				Futures.onComplete(next, this::onReply);
 			}
 			catch (RuntimeException | Error ex) {
 				this.result.completeExceptionally(ex);

@@ -19,11 +19,13 @@ package io.github.redlock.support;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
@@ -86,9 +88,23 @@ public final class Futures {
 		}, executor);
 	}
 
+	/**
+	 * Run an action when a stage completes. Use this where thousands may fail at once:
+	 * {@link CompletionStage#whenComplete} wraps each failure in a new exception, with a
+	 * stack trace, even if nobody reads it.
+	 * @param action receives the value or the failure; what it throws is ignored
+	 */
+	public static <T extends @Nullable Object> void onComplete(CompletionStage<T> stage,
+			BiConsumer<? super T, @Nullable Throwable> action) {
+		stage.handle((value, failure) -> {
+			action.accept(value, failure);
+			return null;
+		});
+	}
+
 	public static void onCancel(CompletableFuture<?> future, Consumer<Throwable> action) {
-		future.whenComplete((value, failure) -> {
-			if (future.isCancelled()) {
+		onComplete(future, (value, failure) -> {
+			if (failure != null && future.isCancelled()) {
 				action.accept(failure);
 			}
 		});

@@ -30,6 +30,7 @@ import java.util.function.Supplier;
 import io.github.redlock.quorum.master.RequestQueue.Priority;
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
+import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -344,7 +345,7 @@ final class MasterChannel {
 		}
 
 		void send(Message message) {
-			this.operation.get().whenComplete((answer, failure) -> {
+			Futures.onComplete(this.operation.get(), (answer, failure) -> {
 				long received = MasterChannel.this.clocks.nanoTime();
 				MasterChannel.this.loop.execute(() -> {
 					this.done = true;
