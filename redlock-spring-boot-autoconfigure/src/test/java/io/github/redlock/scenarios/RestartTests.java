@@ -57,7 +57,8 @@ class RestartTests {
 			Lease lease = one.lock("key").lease(Duration.ofSeconds(5)).renew(false).acquire();
 			TwoInstances.soon().until(() -> MasterProbe.holders(masters, KEY) == 3);
 			one.awaitMasters();
-			// without renewals, the holder does not notice this, and repairs nothing
+			// without renewals, the holder does not notice this, and repairs nothing;
+			// after the restart, only one master knows the lock and its token
 			probe(masters, 2).command("DEL", KEY, "redlock:token:" + KEY);
 			masters.get(1).restart();
 			// two of three masters are free now

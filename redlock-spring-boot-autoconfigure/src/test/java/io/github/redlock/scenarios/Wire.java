@@ -214,6 +214,7 @@ final class Wire implements AutoCloseable {
 				if (delayed != null && command != null) {
 					delayed.command = command;
 					Wire.this.pending = null;
+					// the other commands in this read are lost with the connection
 					this.broken = true;
 					this.client.close();
 					delayed.arrival.complete(() -> arrive(command.getBytes(StandardCharsets.ISO_8859_1)));
