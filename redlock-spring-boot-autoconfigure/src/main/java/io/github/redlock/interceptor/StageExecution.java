@@ -79,7 +79,7 @@ final class StageExecution implements Execution {
 	private static CompletionStage<@Nullable Object> checkResult(CompletionStage<@Nullable Object> stage,
 			LockedMethod method) {
 		CompletableFuture<@Nullable Object> checked = futureFor(stage);
-		Futures.onComplete(stage, (result, failure) -> {
+		stage.whenComplete((result, failure) -> {
 			Throwable refusal = failure;
 			if (failure == null) {
 				try {
@@ -103,7 +103,7 @@ final class StageExecution implements Execution {
 			GuardedInvocation invocation) {
 		CompletableFuture<@Nullable Object> guarded = futureFor(stage);
 		AtomicBoolean lost = new AtomicBoolean();
-		Futures.onComplete(stage, (result, failure) -> {
+		stage.whenComplete((result, failure) -> {
 			if (!lost.get()) {
 				Futures.complete(guarded, result, failure);
 			}
@@ -147,7 +147,7 @@ final class StageExecution implements Execution {
 			CompletionStage<@Nullable Object> stage = stage(call.handle(refusal));
 			if (stage != null) {
 				Futures.onCancel(outcome, (cancellation) -> stage.toCompletableFuture().cancel(true));
-				Futures.onComplete(stage, (result, failure) -> Futures.complete(outcome, result, failure));
+				stage.whenComplete((result, failure) -> Futures.complete(outcome, result, failure));
 			}
 			else {
 				outcome.complete(null);

@@ -131,10 +131,10 @@ final class GuardedTask {
 			begin(task, result);
 			return result;
 		}
-		CompletableFuture<HeldLease> acquisition = new CompletableFuture<>();
-		Futures.onComplete(result, (value, failure) -> acquisition.cancel(false));
+		CompletableFuture<HeldLease> newLease = new CompletableFuture<>();
+		Futures.cancelAfter(result, newLease);
 		// before the acquisition begins, so that the task runs on the executor
-		acquisition.handle((lease, failure) -> {
+		newLease.handle((lease, failure) -> {
 			if (failure != null) {
 				result.completeExceptionally(Futures.unwrap(failure));
 			}
@@ -147,10 +147,11 @@ final class GuardedTask {
 			}
 			return null;
 		}).exceptionally((failure) -> {
+			// for instance, add() has found a surrounding lease lost
 			result.completeExceptionally(Futures.unwrap(failure));
 			return null;
 		});
-		this.locks.acquireFor(acquisition, this.missing, this.options);
+		this.locks.acquireFor(newLease, this.missing, this.options);
 		return result;
 	}
 
@@ -164,7 +165,7 @@ final class GuardedTask {
 						+ " must not return null instead of a CompletionStage");
 			}
 			Futures.onCancel(result, (failure) -> cancel(stage));
-			Futures.onComplete(stage, (value, failure) -> closeAsync(result, value, failure));
+			stage.whenComplete((value, failure) -> closeAsync(result, value, failure));
 		}
 		catch (Throwable ex) {
 			closeAsync(result, null, ex);

@@ -126,13 +126,17 @@ public final class QuorumLocks implements AutoCloseable {
 		return future;
 	}
 
+	/**
+	 * Complete the future of a caller on the executor, with a lease or with the unwrapped
+	 * refusal. If the caller completes it first, no lock is kept.
+	 */
 	void acquireFor(CompletableFuture<? super HeldLease> future, List<String> keys, LockOptions options) {
 		boolean reported = LeaseNotifier.reportsLocks();
-		CompletableFuture<HeldLease> acquisition = begin(keys, options);
-		Futures.onComplete(future, (lease, failure) -> acquisition.cancel(false));
-		acquisition.handleAsync((lease, failure) -> {
+		CompletableFuture<HeldLease> outcome = begin(keys, options);
+		Futures.cancelAfter(future, outcome);
+		outcome.handleAsync((lease, failure) -> {
 			if (failure == null) {
-				deliver(lease, future, reported);
+				completeOrDiscard(future, lease, reported);
 			}
 			else if (!future.isDone()) {
 				this.notifier.failed(failure, reported);
@@ -142,14 +146,16 @@ public final class QuorumLocks implements AutoCloseable {
 		}, this.notifier.callbacks()).exceptionally((failure) -> {
 			// if the executor rejects the callback, the caller has not been notified yet
 			future.completeExceptionally(failure);
-			if (future.isCompletedExceptionally()) {
-				acquisition.thenAccept(HeldLease::discard);
-			}
+			outcome.thenAccept((lease) -> {
+				if (future.isCompletedExceptionally() || future.join() != lease) {
+					lease.discard();
+				}
+			});
 			return null;
 		});
 	}
 
-	private void deliver(HeldLease lease, CompletableFuture<? super HeldLease> future, boolean reported) {
+	private void completeOrDiscard(CompletableFuture<? super HeldLease> future, HeldLease lease, boolean reported) {
 		if (future.isDone()) {
 			lease.discard();
 		}

@@ -17,6 +17,7 @@
 package io.github.redlock.support;
 
 import java.time.Duration;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -99,6 +100,21 @@ public final class Futures {
 		stage.handle((value, failure) -> {
 			action.accept(value, failure);
 			return null;
+		});
+	}
+
+	/**
+	 * Cancel a step once the result that needs it is complete. If the result was
+	 * cancelled, both share its exception.
+	 */
+	public static void cancelAfter(CompletableFuture<?> result, CompletableFuture<?> step) {
+		onComplete(result, (value, failure) -> {
+			if (failure instanceof CancellationException) {
+				step.completeExceptionally(failure);
+			}
+			else {
+				step.cancel(false);
+			}
 		});
 	}
 

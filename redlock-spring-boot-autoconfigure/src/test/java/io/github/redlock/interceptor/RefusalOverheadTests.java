@@ -18,14 +18,19 @@ package io.github.redlock.interceptor;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.github.redlock.Lease;
 import io.github.redlock.LockBusyException;
+import io.github.redlock.RedLockClient.LockSpec;
 import io.github.redlock.RedLocked;
 import io.github.redlock.RedLocked.WhenBusy;
 import io.github.redlock.rlock.RedissonRedLocks;
@@ -33,45 +38,71 @@ import io.github.redlock.test.EmbeddedRedLock;
 import io.github.redlock.test.RedisMasters;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Mono;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.entry;
 
 /**
  * Tests for the cost of an asynchronous call that does not get its lock. Under overload,
  * thousands fail at once, and their stack traces prolong the garbage collections.
  */
+@Tag("long")
 @EmbeddedRedLock
+@TestInstance(Lifecycle.PER_CLASS)
 class RefusalOverheadTests {
 
 	private static final String KEY = "job";
 
-	private static final int CALLS = 100;
+	private static final int CALLS = 300;
 
 	private static final String EXCEPTION_CREATED = "jdk.JavaExceptionThrow";
 
+	private final LockedApplication holder;
+
+	private final LockedApplication application;
+
+	private final Lease held;
+
+	RefusalOverheadTests(RedisMasters masters) {
+		this.holder = new LockedApplication(masters);
+		this.application = new LockedApplication(masters, Jobs.class);
+		this.held = this.holder.redLock().lock(KEY).acquire();
+	}
+
+	@AfterAll
+	void close() {
+		this.application.close();
+		this.held.close();
+		this.holder.close();
+	}
+
 	@ParameterizedTest
 	@MethodSource("calls")
-	void reportsTheRefusalWithoutWrappingIt(Function<LockedApplication, CompletionStage<?>> call, RedisMasters masters,
-			@TempDir Path directory) throws IOException {
-		Path events = directory.resolve("exceptions.jfr");
-		try (LockedApplication application = new LockedApplication(masters, Jobs.class);
-				Lease held = application.redLock().lock(KEY).acquire();
-				Recording recording = new Recording()) {
-			recording.enable(EXCEPTION_CREATED);
-			recording.start();
-			for (int i = 0; i < CALLS; i++) {
-				call.apply(application).handle((result, failure) -> null).toCompletableFuture().join();
-			}
-			recording.dump(events);
-		}
-		assertThat(count(LockBusyException.class, events)).isGreaterThanOrEqualTo(CALLS);
-		// the recording also covers all other threads
-		assertThat(count(CompletionException.class, events)).isLessThan(CALLS / 2);
+	void refusalCreatesOneException(Function<LockedApplication, CompletionStage<?>> call, @TempDir Path directory)
+			throws IOException {
+		Runnable refused = () -> call.apply(this.application)
+			.handle((result, failure) -> null)
+			.toCompletableFuture()
+			.join();
+		assertThat(exceptionsPerCall(refused, directory)).containsOnly(entry(LockBusyException.class.getName(), 1L));
+	}
+
+	@Test
+	void cancellationCreatesOneException(@TempDir Path directory) throws IOException {
+		LockSpec lock = this.application.redLock().lock(KEY).waitFor(Duration.ofMinutes(1));
+		Runnable cancelled = () -> lock.callAsync(CompletableFuture::completedFuture).cancel(false);
+		assertThat(exceptionsPerCall(cancelled, directory))
+			.containsOnly(entry(CancellationException.class.getName(), 1L));
 	}
 
 	static Stream<Named<Function<LockedApplication, CompletionStage<?>>>> calls() {
@@ -82,12 +113,24 @@ class RefusalOverheadTests {
 				Named.of("RLock", (application) -> application.bean(RedissonRedLocks.class).get(KEY).tryLockAsync()));
 	}
 
-	private static long count(Class<? extends Throwable> type, Path events) throws IOException {
-		return RecordingFile.readAllEvents(events)
+	// rounded, since the recording also covers all other threads
+	private static Map<String, Long> exceptionsPerCall(Runnable call, Path directory) throws IOException {
+		Path events = directory.resolve("exceptions.jfr");
+		try (Recording recording = new Recording()) {
+			recording.enable(EXCEPTION_CREATED);
+			recording.start();
+			IntStream.range(0, CALLS).forEach((i) -> call.run());
+			recording.dump(events);
+		}
+		Map<String, Long> byType = RecordingFile.readAllEvents(events)
 			.stream()
 			.filter((event) -> event.getEventType().getName().equals(EXCEPTION_CREATED))
-			.filter((event) -> event.getClass("thrownClass").getName().equals(type.getName()))
-			.count();
+			.collect(Collectors.groupingBy((event) -> event.getClass("thrownClass").getName(), Collectors.counting()));
+		// marks a withdrawn request, and has no stack trace
+		byType.keySet().removeIf((type) -> type.endsWith("NotSentException"));
+		byType.replaceAll((type, count) -> Math.round((double) count / CALLS));
+		byType.values().removeIf((count) -> count == 0);
+		return byType;
 	}
 
 	static class Jobs {

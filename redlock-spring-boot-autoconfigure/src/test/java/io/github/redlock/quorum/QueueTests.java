@@ -218,6 +218,19 @@ class QueueTests implements InvocationHandler, Clocks {
 	}
 
 	@Test
+	void releasesTheLockWithoutAThreadIfTheCallerHasCompletedItsFuture() {
+		this.granting = true;
+		CompletableFuture<Object> future = new CompletableFuture<>();
+		QuorumLocks locks = locks((task) -> {
+			future.complete("the default after a timeout");
+			throw new RejectedExecutionException("no thread");
+		});
+		locks.acquireFor(future, List.of("a"), new LockOptions(LEASE, WAIT));
+		assertThat(this.calls).containsExactly("acquire", "release");
+		assertThat(locks.held()).isEmpty();
+	}
+
+	@Test
 	void releasesTheLockIfNoThreadCanRunTheTask() {
 		this.granting = true;
 		QuorumLocks locks = locks((task) -> {
