@@ -133,7 +133,7 @@ final class GuardedTask {
 		}
 		CompletableFuture<HeldLease> newLease = new CompletableFuture<>();
 		Futures.cancelAfter(result, newLease);
-		// before the acquisition begins, so that the task runs on the executor
+		// registered before the request, so that the task runs on the executor
 		newLease.handle((lease, failure) -> {
 			if (failure != null) {
 				result.completeExceptionally(Futures.unwrap(failure));

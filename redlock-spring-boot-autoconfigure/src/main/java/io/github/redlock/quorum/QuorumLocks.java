@@ -128,7 +128,8 @@ public final class QuorumLocks implements AutoCloseable {
 
 	/**
 	 * Complete the future of a caller on the executor, with a lease or with the unwrapped
-	 * refusal. If the caller completes it first, no lock is kept.
+	 * refusal. No lock is kept if the caller completes it first, or if the executor
+	 * rejects the task, which fails the future.
 	 */
 	void acquireFor(CompletableFuture<? super HeldLease> future, List<String> keys, LockOptions options) {
 		boolean reported = LeaseNotifier.reportsLocks();
@@ -147,6 +148,7 @@ public final class QuorumLocks implements AutoCloseable {
 			// if the executor rejects the callback, the caller has not been notified yet
 			future.completeExceptionally(failure);
 			outcome.thenAccept((lease) -> {
+				// the future is complete by now, but perhaps not with this lease
 				if (future.isCompletedExceptionally() || future.join() != lease) {
 					lease.discard();
 				}

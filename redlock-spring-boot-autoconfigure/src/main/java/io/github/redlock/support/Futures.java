@@ -91,8 +91,8 @@ public final class Futures {
 
 	/**
 	 * Run an action when a stage completes. Use this where thousands may fail at once:
-	 * {@link CompletionStage#whenComplete} wraps each failure in a new exception, with a
-	 * stack trace, even if nobody reads it.
+	 * {@link CompletionStage#whenComplete} wraps a plain failure in a new exception, with
+	 * a stack trace, even if nobody reads it.
 	 * @param action receives the value or the failure; what it throws is ignored
 	 */
 	public static <T extends @Nullable Object> void onComplete(CompletionStage<T> stage,
@@ -104,12 +104,12 @@ public final class Futures {
 	}
 
 	/**
-	 * Cancel a step once the result that needs it is complete. If the result was
-	 * cancelled, both share its exception.
+	 * Cancel a step once the result that needs it is complete.
 	 */
 	public static void cancelAfter(CompletableFuture<?> result, CompletableFuture<?> step) {
 		onComplete(result, (value, failure) -> {
 			if (failure instanceof CancellationException) {
+				// equivalent to cancel(), but creates no further exception
 				step.completeExceptionally(failure);
 			}
 			else {
