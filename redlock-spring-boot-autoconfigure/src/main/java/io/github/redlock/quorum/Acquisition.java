@@ -63,7 +63,7 @@ final class Acquisition implements Contender.Caller {
 
 	private final Contender contender;
 
-	private final CompletableFuture<HeldLease> result = new CompletableFuture<>();
+	private final CompletableFuture<HeldLease> outcome = new CompletableFuture<>();
 
 	/**
 	 * Lets the callers that have timed out behind this one give up. It completes once
@@ -84,7 +84,7 @@ final class Acquisition implements Contender.Caller {
 	/** Whether the caller no longer waits. A holder stays in the queues. */
 	private boolean doneWaiting;
 
-	/** The lease after a success, even if the result was cancelled just before. */
+	/** The lease after a success, even if the outcome was cancelled just before. */
 	private @Nullable HeldLease held;
 
 	// runs on the thread of the caller
@@ -97,12 +97,12 @@ final class Acquisition implements Contender.Caller {
 		this.start = this.quorum.clocks().nanoTime();
 		this.contender = new Contender(this, this.quorum, context.tickets(), context.announcements(), context.random());
 		this.observation = context.observer().acquiring(keys, options);
-		Futures.onCancel(this.result, (failure) -> this.quorum.loop().executeForCaller(() -> fail(failure)));
+		Futures.onCancel(this.outcome, (failure) -> this.quorum.loop().executeForCaller(() -> fail(failure)));
 	}
 
 	// any thread may cancel it
-	CompletableFuture<HeldLease> result() {
-		return this.result;
+	CompletableFuture<HeldLease> outcome() {
+		return this.outcome;
 	}
 
 	@Override
@@ -237,7 +237,7 @@ final class Acquisition implements Contender.Caller {
 		HeldLease held = new HeldLease(this.context, grant, this.options, this);
 		held.begin(this.observation.acquired(held, this.contender.rounds()));
 		this.held = held;
-		if (!this.result.complete(held)) {
+		if (!this.outcome.complete(held)) {
 			held.discard();
 		}
 		stopWaiting();
@@ -264,7 +264,7 @@ final class Acquisition implements Contender.Caller {
 
 	void reportFailure(Throwable failure) {
 		this.observation.failed(failure, this.contender.rounds());
-		this.result.completeExceptionally(failure);
+		this.outcome.completeExceptionally(failure);
 	}
 
 	private void stopWaiting() {

@@ -131,10 +131,10 @@ final class GuardedTask {
 			begin(task, result);
 			return result;
 		}
-		CompletableFuture<HeldLease> newLease = new CompletableFuture<>();
-		Futures.cancelAfter(result, newLease);
+		CompletableFuture<HeldLease> delivery = new CompletableFuture<>();
+		Futures.cancelAfter(result, delivery);
 		// registered before the request, so that the task runs on the executor
-		newLease.handle((lease, failure) -> {
+		delivery.handle((lease, failure) -> {
 			if (failure != null) {
 				result.completeExceptionally(Futures.unwrap(failure));
 			}
@@ -151,7 +151,7 @@ final class GuardedTask {
 			result.completeExceptionally(Futures.unwrap(failure));
 			return null;
 		});
-		this.locks.acquireFor(newLease, this.missing, this.options);
+		this.locks.acquireFor(delivery, this.missing, this.options);
 		return result;
 	}
 

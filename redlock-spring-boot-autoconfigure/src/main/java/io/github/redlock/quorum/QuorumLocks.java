@@ -121,35 +121,36 @@ public final class QuorumLocks implements AutoCloseable {
 	 * @throws IllegalArgumentException if {@code lease} exceeds the maximum lease
 	 */
 	public CompletableFuture<Lease> acquireAsync(List<String> keys, LockOptions options) {
-		CompletableFuture<Lease> future = new CompletableFuture<>();
-		acquireFor(future, keys, options);
-		return future;
+		CompletableFuture<Lease> delivery = new CompletableFuture<>();
+		acquireFor(delivery, keys, options);
+		return delivery;
 	}
 
 	/**
-	 * Complete the future of a caller on the executor, with a lease or with the unwrapped
-	 * refusal. No lock is kept if the caller completes it first, or if the executor
-	 * rejects the task, which fails the future.
+	 * Acquire a lock, and carry the outcome from the event loop to the executor. No lock
+	 * is kept if the executor rejects that task, which fails the delivery.
+	 * @param delivery receives the lease or the unwrapped refusal; a caller that
+	 * completes it first cancels the acquisition
 	 */
-	void acquireFor(CompletableFuture<? super HeldLease> future, List<String> keys, LockOptions options) {
+	void acquireFor(CompletableFuture<? super HeldLease> delivery, List<String> keys, LockOptions options) {
 		boolean reported = LeaseNotifier.reportsLocks();
 		CompletableFuture<HeldLease> outcome = begin(keys, options);
-		Futures.cancelAfter(future, outcome);
+		Futures.cancelAfter(delivery, outcome);
 		outcome.handleAsync((lease, failure) -> {
 			if (failure == null) {
-				completeOrDiscard(future, lease, reported);
+				completeOrDiscard(delivery, lease, reported);
 			}
-			else if (!future.isDone()) {
+			else if (!delivery.isDone()) {
 				this.notifier.failed(failure, reported);
-				future.completeExceptionally(failure);
+				delivery.completeExceptionally(failure);
 			}
 			return null;
 		}, this.notifier.callbacks()).exceptionally((failure) -> {
 			// if the executor rejects the callback, the caller has not been notified yet
-			future.completeExceptionally(failure);
+			delivery.completeExceptionally(failure);
 			outcome.thenAccept((lease) -> {
-				// the future is complete by now, but perhaps not with this lease
-				if (future.isCompletedExceptionally() || future.join() != lease) {
+				// the delivery is complete by now, but perhaps not with this lease
+				if (delivery.isCompletedExceptionally() || delivery.join() != lease) {
 					lease.discard();
 				}
 			});
@@ -157,14 +158,14 @@ public final class QuorumLocks implements AutoCloseable {
 		});
 	}
 
-	private void completeOrDiscard(CompletableFuture<? super HeldLease> future, HeldLease lease, boolean reported) {
-		if (future.isDone()) {
+	private void completeOrDiscard(CompletableFuture<? super HeldLease> delivery, HeldLease lease, boolean reported) {
+		if (delivery.isDone()) {
 			lease.discard();
 		}
 		else if (!this.notifier.deliver(lease, reported)) {
-			future.completeExceptionally(notDelivered(lease.keys()));
+			delivery.completeExceptionally(notDelivered(lease.keys()));
 		}
-		else if (!future.complete(lease)) {
+		else if (!delivery.complete(lease)) {
 			lease.discard();
 		}
 	}
@@ -271,13 +272,13 @@ public final class QuorumLocks implements AutoCloseable {
 		return this.closed ? LockFailures.shutDown(keys) : LockFailures.expired(keys);
 	}
 
-	private HeldLease await(CompletableFuture<HeldLease> acquisition, List<String> keys) {
+	private HeldLease await(CompletableFuture<HeldLease> outcome, List<String> keys) {
 		try {
-			return acquisition.get();
+			return outcome.get();
 		}
 		catch (InterruptedException ex) {
-			if (!acquisition.cancel(false)) {
-				acquisition.thenAccept(HeldLease::discard);
+			if (!outcome.cancel(false)) {
+				outcome.thenAccept(HeldLease::discard);
 			}
 			Thread.currentThread().interrupt();
 			throw new RedLockException("Interrupted while waiting for the lock on " + keys, keys, ex);
@@ -303,7 +304,7 @@ public final class QuorumLocks implements AutoCloseable {
 				acquisition.begin();
 			});
 		}
-		return acquisition.result();
+		return acquisition.outcome();
 	}
 
 	private static void shutDown(Acquisition acquisition) {
