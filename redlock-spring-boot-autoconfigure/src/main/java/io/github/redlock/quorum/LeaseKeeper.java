@@ -293,9 +293,9 @@ final class LeaseKeeper {
 	 * Release the lock once the pending work has ended, or pass it on to the next caller
 	 * in this process. Further calls change nothing.
 	 * @param minimum for how long the masters must still keep the lock
-	 * @return a future that completes once a majority has confirmed or all masters have
-	 * answered, and immediately if the masters keep the lock or a lost lease has pending
-	 * work
+	 * @return a future that completes once a majority has confirmed, all masters have
+	 * answered or one call timeout has elapsed, and immediately if the masters keep the
+	 * lock or a lost lease has pending work
 	 */
 	CompletableFuture<Void> release(Duration minimum) {
 		CompletableFuture<Void> work = this.pendingWork;
@@ -305,8 +305,7 @@ final class LeaseKeeper {
 		Moment closed = this.quorum.clocks().now();
 		Duration longest = this.lease.options()
 			.limitToMaxHold(this.lease.grant().remainingAt(closed), this.lease.age());
-		Timer.Cancellable timeout = this.quorum.loop().schedule(() -> work.complete(null), longest);
-		work.thenRun(timeout::cancel);
+		completeWithin(longest, work);
 		CompletableFuture<Void> deferred = work.thenCompose((ended) -> this.quorum.loop()
 			.submitRelease(() -> releaseNow(minimum.minusNanos(this.quorum.clocks().nanoTime() - closed.nanos()))));
 		return this.lease.isLost() ? Futures.done() : deferred;
@@ -329,7 +328,17 @@ final class LeaseKeeper {
 			stop();
 			this.released = this.caller.passOnOrRelease(this.lease.grant(), this::releaseOnMasters);
 		}
+		// only a copy times out, so that the result of a slow release is still logged
+		this.released = this.released.copy();
+		completeWithin(this.quorum.callTimeout(), this.released);
 		return this.released;
+	}
+
+	private void completeWithin(Duration limit, CompletableFuture<Void> future) {
+		if (!future.isDone()) {
+			Timer.Cancellable timeout = this.quorum.loop().schedule(() -> future.complete(null), limit);
+			future.thenRun(timeout::cancel);
+		}
 	}
 
 	// a failure is returned rather than thrown, so that the next caller still proceeds

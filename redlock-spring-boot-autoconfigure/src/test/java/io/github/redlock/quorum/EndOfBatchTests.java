@@ -19,6 +19,7 @@ package io.github.redlock.quorum;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.github.redlock.Lease;
@@ -157,6 +158,26 @@ class EndOfBatchTests {
 		this.successor.cancel(false);
 		release(next);
 		assertThat(acquireElsewhere()).isCompleted();
+	}
+
+	@Test
+	void leavesNoBacklogForASlowMaster() {
+		this.world.addFastMasters();
+		QuorumLocks busy = this.world.process();
+		this.world.slowDownMaster(Duration.ofNanos(1));
+		this.world.delayMessages(Duration.ofMillis(70), Duration.ofMillis(70));
+		List<String> keys = IntStream.range(0, 1000).mapToObj((i) -> "key:" + i).toList();
+		for (String key : keys) {
+			CompletableFuture<Lease> first = busy.acquireAsync(List.of(key), PATIENT);
+			CompletableFuture<Lease> second = busy.acquireAsync(List.of(key), PATIENT);
+			release(first);
+			this.world.run(Duration.ofMillis(2));
+			release(second);
+		}
+		this.world.run(Duration.ofSeconds(1));
+		busy.acquireAsync(List.of("afterwards"), PATIENT);
+		this.world.run(Duration.ofMillis(200));
+		assertThat(this.world.holder("afterwards")).isNotNull();
 	}
 
 	private CompletableFuture<Lease> askOnce() {

@@ -72,6 +72,22 @@ class ManyLeasesTests {
 		assertThat(many).allMatch((lease) -> this.world.holder(lease.keys().get(0)) == null);
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "70, false", "70, true", "60000, false", "60000, true" })
+	void closingTakesOneCallTimeoutEvenIfTheMasterIsSlowOrSuspended(long latencyMillis, boolean lost) {
+		List<HeldLease> many = request("many:", 2000).stream().map((lease) -> (HeldLease) lease.join()).toList();
+		this.world.slowDownMaster(Duration.ofNanos(1));
+		this.world.delayMessages(Duration.ofMillis(latencyMillis), Duration.ofMillis(latencyMillis));
+		request("late:", 1);
+		this.world.run(Duration.ofSeconds(1));
+		if (lost) {
+			many.forEach(HeldLease::lose);
+		}
+		List<CompletableFuture<Void>> releases = many.stream().map(Lease::closeAsync).toList();
+		this.world.run(Duration.ofMillis(100));
+		assertThat(releases.stream().filter(CompletableFuture::isDone).count()).isEqualTo(many.size());
+	}
+
 	@Test
 	void aLockThatWasJustClosedIsNotBusy() {
 		acquireManyAndSlowDown().subList(0, 700).forEach(Lease::closeAsync);

@@ -176,8 +176,8 @@ public final class Master implements MasterChannel.Listener {
 				});
 	}
 
-	public void joinQueues(LockRequest request, Consumer<@Nullable Integer> callback) {
-		sendUnlessSuspended(Priority.RELEASE, request, () -> this.node.joinQueues(request), orNull(callback));
+	public Withdrawal joinQueues(LockRequest request, Consumer<@Nullable Integer> callback) {
+		return sendUnlessSuspended(Priority.RELEASE, request, () -> this.node.joinQueues(request), orNull(callback));
 	}
 
 	/**
@@ -225,7 +225,7 @@ public final class Master implements MasterChannel.Listener {
 		}
 		NotSentException failure = new NotSentException(suspensionReason(), silence());
 		this.loop.execute(() -> callback.accept(null, failure));
-		return () -> false;
+		return () -> true;
 	}
 
 	// longer than the lease, to cover steps of the master's clock too small to detect

@@ -25,6 +25,7 @@ import java.util.random.RandomGenerator;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.Master;
+import io.github.redlock.quorum.master.Master.Withdrawal;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Replies;
 import io.github.redlock.quorum.round.Round;
@@ -76,6 +77,9 @@ final class RetrySchedule {
 
 	/** The release by the previous caller in this process, until the first round. */
 	private @Nullable CompletableFuture<?> precedingRelease;
+
+	/** The requests to join the queues, which would pile up for a slow master. */
+	private List<Withdrawal> joinRequests = List.of();
 
 	/** When the wait for a turn ends, by the monotonic clock. */
 	private long deadline;
@@ -137,7 +141,10 @@ final class RetrySchedule {
 	void beginAfter(CompletableFuture<?> release, LockRequest request, Duration longest) {
 		this.announcements.register(this.keys, this);
 		setDeadline(POLL_INTERVAL);
-		this.quorum.masters().forEach((master) -> master.joinQueues(request, (ahead) -> joined(master, ahead)));
+		this.joinRequests = this.quorum.masters()
+			.stream()
+			.map((master) -> master.joinQueues(request, (ahead) -> joined(master, ahead)))
+			.toList();
 		if (this.announcements.hadForeignHolder(this.keys)) {
 			pauseFor(Durations.min(this.quorum.nodeTimeout(), longest));
 		}
@@ -339,6 +346,7 @@ final class RetrySchedule {
 		this.announcements.unregister(this.keys, this);
 		this.awaitingTurn = false;
 		this.timer.cancel();
+		this.joinRequests.forEach(Withdrawal::withdraw);
 		if (this.foreignReleases != Timer.Cancellable.NONE) {
 			this.foreignReleases.cancel();
 			this.announcements.rememberForeignHolder(this.keys);

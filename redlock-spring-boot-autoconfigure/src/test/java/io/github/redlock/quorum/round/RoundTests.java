@@ -96,6 +96,14 @@ class RoundTests implements Clocks {
 	}
 
 	@Test
+	void releasesNothingIfAllMastersAreSuspended() {
+		Quorum three = quorum(List.of(this.master, this.master, this.master));
+		three.masters().forEach(this::suspend);
+		assertThat(this.loop.submit(round(three, REQUEST)::begin)).isCompletedWithValue(Verdict.NO_QUORUM);
+		assertThat(this.master.calls).isEmpty();
+	}
+
+	@Test
 	void lateRefusalIsOnlyHandledWhileAMajorityCanAgree() {
 		assertThat(handledRefusals(true)).containsExactly(2);
 		assertThat(handledRefusals(false)).containsExactly(1);
