@@ -279,7 +279,7 @@ class EventRecursionTests {
 
 		@Override
 		public void acquired(Lease lease) {
-			this.redLock.getObject().lock("short").lease(Duration.ofMillis(50)).renew(false).acquire();
+			this.redLock.getObject().lock("short").lease(Duration.ofSeconds(1)).renew(false).acquire();
 		}
 
 		@Override

@@ -70,6 +70,9 @@ class LocalModeTests {
 		.withConfiguration(AutoConfigurations.of(RedLockAutoConfiguration.class, AopAutoConfiguration.class))
 		.withPropertyValues("redlock.mode=local");
 
+	/** Its leases are released when they are closed, even if the machine is busy. */
+	private final ApplicationContextRunner patient = this.application.withPropertyValues("redlock.node-timeout=1s");
+
 	@Test
 	void neverGrantsAKeyToTwoThreads() {
 		this.application
@@ -161,7 +164,7 @@ class LocalModeTests {
 
 	@Test
 	void renewalKeepsTheLockBeyondItsLease() {
-		this.application.run((one) -> this.application.run((other) -> {
+		this.patient.run((one) -> this.application.run((other) -> {
 			try (Lease lease = redLock(one).lock("renewed").lease(Duration.ofMillis(1500)).acquire()) {
 				await().during(Duration.ofMillis(3500))
 					.atMost(Duration.ofSeconds(10))
@@ -186,7 +189,7 @@ class LocalModeTests {
 
 	@Test
 	void acquiresAllKeysOrNone() {
-		this.application.run((one) -> this.application.run((other) -> {
+		this.patient.run((one) -> this.application.run((other) -> {
 			try (Lease lease = redLock(one).lock("second", "third").acquire()) {
 				assertThat(tryOnce(other, "first", "second")).isEmpty();
 				assertThat(tryOnce(one, "first")).hasValueSatisfying(Lease::close);
@@ -200,7 +203,7 @@ class LocalModeTests {
 
 	@Test
 	void guardsAnnotatedMethods() {
-		this.application.withUserConfiguration(Shop.class).run((one) -> this.application.run((other) -> {
+		this.application.withUserConfiguration(Shop.class).run((one) -> this.patient.run((other) -> {
 			Till till = one.getBean(Till.class);
 			try (Lease lease = redLock(other).lock("till:7").acquire()) {
 				assertThatExceptionOfType(LockBusyException.class).isThrownBy(() -> till.pay(7));

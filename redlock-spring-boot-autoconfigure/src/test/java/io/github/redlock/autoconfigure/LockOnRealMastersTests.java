@@ -127,7 +127,10 @@ class LockOnRealMastersTests {
 	@Test
 	void acquiresAllKeysOrNone() {
 		String other = this.key + ":b";
-		try (Lease lease = this.redLock.lock(other).acquire()) {
+		// behind a holder in the same instance, the masters would not be asked
+		try (TestApplication elsewhere = new TestApplication(this.masters.nodes());
+				Lease lease = elsewhere.redLock().lock(other).acquire()) {
+			await().until(() -> holders(other) == 5);
 			assertThat(this.redLock.lock(this.key, other).waitFor(Duration.ZERO).tryAcquire()).isEmpty();
 			assertThat(holders(this.key)).isZero();
 		}
@@ -275,7 +278,7 @@ class LockOnRealMastersTests {
 		List<String> keys = IntStream.range(0, 1000).mapToObj((i) -> this.key + ":" + i).toList();
 		try (Lease lease = this.redLock.lock(keys).acquire()) {
 			lease.renew();
-			assertThat(this.redLock.lock(keys.get(999)).waitFor(Duration.ZERO).tryAcquire()).isEmpty();
+			assertThat(holders(keys.get(999))).isGreaterThanOrEqualTo(3);
 		}
 		this.redLock.lock(keys.get(0), keys.get(999)).run(() -> {
 		});

@@ -37,6 +37,7 @@ import io.github.redlock.RedLockClient;
 import io.github.redlock.RedLockException;
 import io.github.redlock.RedLocked;
 import io.github.redlock.RedLocked.WhenBusy;
+import io.github.redlock.quorum.QuorumLocks;
 import io.github.redlock.test.EmbeddedRedLock;
 import io.github.redlock.test.RedisMasters;
 import org.jspecify.annotations.Nullable;
@@ -149,6 +150,7 @@ class BusyTests {
 			assertThat(result.orTimeout(50, TimeUnit.MILLISECONDS)).failsWithin(Duration.ofSeconds(5))
 				.withThrowableOfType(ExecutionException.class)
 				.withCauseInstanceOf(TimeoutException.class);
+			await().until(() -> this.application.bean(QuorumLocks.class).waiting().isEmpty());
 		}
 		hold("7").close();
 		assertThat(this.orders.patientCalls()).isZero();

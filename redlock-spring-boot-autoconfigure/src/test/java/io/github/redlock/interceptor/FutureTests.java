@@ -126,7 +126,7 @@ class FutureTests {
 
 		};
 		CompletableFuture<String> result = this.jobs.future(work);
-		await().until(() -> this.application.holders("jobs") == 3);
+		await().until(() -> work.getNumberOfDependents() > 0);
 		result.cancel(true);
 		assertThat(locked).isCompletedWithValue(true);
 	}
@@ -142,15 +142,12 @@ class FutureTests {
 	}
 
 	@Test
-	void neverInheritsThreadLocalsOfACaller() {
+	void neverInheritsThreadLocalsOfACaller(RedisMasters masters) {
 		InheritableThreadLocal<String> user = new InheritableThreadLocal<>();
 		user.set("alice");
-		try {
-			try (Lease lease = this.redLock.lock("jobs").acquire()) {
-				// its callbacks begin on this thread
-				this.jobs.patient().cancel(true);
-			}
-			assertThat(this.jobs.stage(() -> CompletableFuture.completedFuture("user: " + user.get())))
+		// the threads of the shared application may exist already
+		try (LockedApplication fresh = new LockedApplication(masters, Jobs.class)) {
+			assertThat(fresh.bean(Jobs.class).stage(() -> CompletableFuture.completedFuture("user: " + user.get())))
 				.succeedsWithin(SOON)
 				.isEqualTo("user: null");
 		}
@@ -237,7 +234,7 @@ class FutureTests {
 	void holdsTheLockIfOnlyTheCallerTimesOut() {
 		CompletableFuture<String> work = new CompletableFuture<>();
 		CompletableFuture<String> result = this.jobs.future(work);
-		await().until(() -> this.application.holders("jobs") == 3);
+		await().until(() -> work.getNumberOfDependents() > 0);
 		assertThat(result.orTimeout(10, TimeUnit.MILLISECONDS)).failsWithin(SOON);
 		assertThat(work).isNotDone();
 		assertThat(this.application.isLocked("jobs")).isTrue();

@@ -57,6 +57,7 @@ import org.reactivestreams.Publisher;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.SignalType;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
@@ -163,9 +164,10 @@ class ReactiveTests {
 	@Test
 	void releasesTheLockOnCancellation() {
 		AtomicBoolean cancelled = new AtomicBoolean();
-		Disposable subscription = this.jobs.flux(() -> Flux.<String>never().doOnCancel(() -> cancelled.set(true)))
-			.subscribe();
-		await().until(() -> this.application.holders("jobs") == 3);
+		AtomicBoolean requested = new AtomicBoolean();
+		Flux<String> work = Flux.<String>never().doOnRequest((count) -> requested.set(true));
+		Disposable subscription = this.jobs.flux(() -> work.doOnCancel(() -> cancelled.set(true))).subscribe();
+		await().untilTrue(requested);
 		subscription.dispose();
 		assertThat(cancelled).isTrue();
 		await().until(() -> this.application.holders("jobs") == 0);
@@ -247,10 +249,11 @@ class ReactiveTests {
 
 	@Test
 	void releasesTheLockEvenIfTheCancellationFails() {
+		AtomicBoolean requested = new AtomicBoolean();
 		Disposable subscription = this.jobs.flux(() -> Flux.<String>create((sink) -> sink.onCancel(() -> {
 			throw new IllegalStateException("the connection is broken");
-		}))).subscribe();
-		await().until(() -> this.application.isLocked("jobs"));
+		}).onRequest((count) -> requested.set(true)))).subscribe();
+		await().untilTrue(requested);
 		subscription.dispose();
 		await().until(() -> !this.application.isLocked("jobs"));
 	}
@@ -322,13 +325,16 @@ class ReactiveTests {
 	@Test
 	void stopsSynchronousWorkOnLossIfConfigured() {
 		AtomicInteger last = new AtomicInteger();
-		StepVerifier.create(this.jobs.interrupted(() -> Flux.range(1, 1_000_000).doOnNext((i) -> {
+		CompletableFuture<SignalType> end = new CompletableFuture<>();
+		StepVerifier.create(this.jobs.interrupted(() -> Flux.range(1, 1000).doFinally(end::complete).doOnNext((i) -> {
 			last.set(i);
 			if (i == 3) {
 				loseLock("interrupted");
+				end.orTimeout(SOON.toMillis(), TimeUnit.MILLISECONDS).join();
 			}
 		}).map(String::valueOf)).last()).expectError(LeaseLostException.class).verify(SOON);
-		assertThat(last).hasValueLessThan(1_000_000);
+		assertThat(end).succeedsWithin(SOON).isEqualTo(SignalType.CANCEL);
+		assertThat(last).hasValue(3);
 	}
 
 	@Test

@@ -155,9 +155,11 @@ class RedLockHealthTests {
 			refusal.begin(this.masters.get(0));
 			refusal.begin(this.masters.get(1));
 			try {
-				await().untilAsserted(() -> assertQuorum(endpoint, Status.DOWN, 1));
-				assertThat(quorum(endpoint).getDetails().get("notVoting").toString())
-					.contains(this.masters.get(0).address() + "=FAILING: failed: " + refusal);
+				await().untilAsserted(() -> {
+					assertQuorum(endpoint, Status.DOWN, 1);
+					assertThat(quorum(endpoint).getDetails().get("notVoting").toString())
+						.contains(this.masters.get(0).address() + "=FAILING: failed: " + refusal);
+				});
 				await("nothing is left behind")
 					.until(() -> MasterProbe.of(this.masters.get(2)).command("KEYS", "*lock:").equals("*0"));
 			}

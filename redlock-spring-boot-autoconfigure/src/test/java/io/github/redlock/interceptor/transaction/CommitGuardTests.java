@@ -255,14 +255,19 @@ class CommitGuardTests {
 		with((context) -> {
 			RedLockClient client = context.getBean(RedLockClient.class);
 			CountDownLatch released = new CountDownLatch(1);
-			CompletableFuture<Void> written = client.lock("caller")
-				.call(() -> client.lock("task").callAsync((lease) -> {
+			CountDownLatch begun = new CountDownLatch(1);
+			CompletableFuture<Void> written = client.lock("caller").call(() -> {
+				CompletableFuture<Void> task = client.lock("task").callAsync((lease) -> {
 					transactions(context).executeWithoutResult((status) -> {
 						context.getBean(Rows.class).write("kept");
+						begun.countDown();
 						await().until(() -> released.getCount() == 0);
 					});
 					return CompletableFuture.completedFuture(null);
-				}));
+				});
+				begun.await();
+				return task;
+			});
 			released.countDown();
 			written.get(10, TimeUnit.SECONDS);
 			assertThat(rows(context)).containsExactly("kept");
