@@ -17,6 +17,7 @@
 package io.github.redlock.quorum;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -280,7 +281,7 @@ final class Acquisition implements Contender.Caller {
 	void leaveLocalQueues() {
 		for (Acquisition next : this.context.callers().leave(this)) {
 			// others may time out before the first round of the next caller is decided
-			if (this.lossToReport != null && this.lossToReport.lossAppliesTo(next.keys)) {
+			if (this.lossToReport != null && this.lossToReport.lossAppliesTo(new HashSet<>(next.keys))) {
 				next.lossToReport = this.lossToReport;
 			}
 			next.queueTimeout.cancel();

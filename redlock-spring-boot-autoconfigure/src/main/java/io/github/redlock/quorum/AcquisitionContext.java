@@ -18,10 +18,12 @@ package io.github.redlock.quorum;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -76,9 +78,10 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 	 * a key asks the masters, so it alone knows of a holder or an outage.
 	 */
 	Optional<Round> lostRoundOn(List<String> keys) {
+		Set<String> requested = new HashSet<>(keys);
 		return firstCallers(keys).map(Acquisition::lossToReport)
 			.filter(Objects::nonNull)
-			.filter((lost) -> lost.lossAppliesTo(keys))
+			.filter((lost) -> lost.lossAppliesTo(requested))
 			.findFirst();
 	}
 

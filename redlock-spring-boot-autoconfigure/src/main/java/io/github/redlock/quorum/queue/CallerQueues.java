@@ -16,7 +16,6 @@
 
 package io.github.redlock.quorum.queue;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -49,17 +48,18 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 	 * leaves when it loses its lease, and again when it closes it.
 	 * @return those that are now the first in all of their queues instead
 	 */
-	public List<C> leave(C caller) {
-		List<C> next = new ArrayList<>(0);
+	public Set<C> leave(C caller) {
+		Set<C> next = new LinkedHashSet<>();
 		for (String key : caller.keys()) {
 			boolean wasFirst = (at(key, 0) == caller);
 			this.queues.computeIfPresent(key,
 					(same, queue) -> (queue.remove(caller) && queue.isEmpty()) ? null : queue);
 			C first = at(key, 0);
-			if (wasFirst && first != null && isFirstForAllKeys(first)) {
+			if (wasFirst && first != null) {
 				next.add(first);
 			}
 		}
+		next.removeIf((first) -> !isFirstForAllKeys(first));
 		return next;
 	}
 

@@ -19,6 +19,7 @@ package io.github.redlock.quorum.round;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -273,7 +274,7 @@ public final class Round {
 	/**
 	 * Return whether the reason why this round was lost applies to a request for keys.
 	 */
-	public boolean lossAppliesTo(List<String> keys) {
+	public boolean lossAppliesTo(Set<String> keys) {
 		Verdict reason = this.verdict.join();
 		return reason.isWithoutQuorum() || (reason.isContended() && keys.containsAll(this.request.keys()));
 	}
