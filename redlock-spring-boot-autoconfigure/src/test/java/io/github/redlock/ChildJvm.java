@@ -20,7 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A small JVM with the class path of the tests.
+ * A small JVM with the class path of the tests. Its young generation is tiny: on a busy
+ * machine, collecting one of the default size can take half of a short lease.
  */
 public final class ChildJvm {
 
@@ -35,7 +36,7 @@ public final class ChildJvm {
 	 */
 	public static ProcessBuilder of(Class<?> main, String... arguments) {
 		List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java", "-Xmx192m",
-				"-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp",
+				"-Xmn8m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp",
 				System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")), main.getName()));
 		command.addAll(List.of(arguments));
 		return new ProcessBuilder(command);
