@@ -293,9 +293,9 @@ final class LeaseKeeper {
 	 * Release the lock once the pending work has ended, or pass it on to the next caller
 	 * in this process. Further calls change nothing.
 	 * @param minimum for how long the masters must still keep the lock
-	 * @return a future that completes once a majority has confirmed, all masters have
-	 * answered or one call timeout has elapsed, and immediately if the masters keep the
-	 * lock or a lost lease has pending work
+	 * @return a future that completes once the lock is passed on, retained or released,
+	 * and at most one call timeout after the pending work; immediately if a lost lease
+	 * has pending work
 	 */
 	CompletableFuture<Void> release(Duration minimum) {
 		CompletableFuture<Void> work = this.pendingWork;

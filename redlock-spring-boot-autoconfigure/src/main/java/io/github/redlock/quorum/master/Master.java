@@ -39,9 +39,10 @@ import org.jspecify.annotations.Nullable;
  * One master as this process knows it. While it does not answer, or falls far behind, it
  * is suspended: it takes no part in rounds or renewals, so that no requests pile up.
  * <p>
- * The callback of a request runs later on the event loop, with the answer or after a
- * timeout of the {@link MasterChannel}. If the answer is late, it runs a second time. A
- * callback for a plain value receives {@code null} if there is no usable answer.
+ * The callback of a request runs later on the event loop, with the answer, once it is
+ * dropped, or after a timeout of the {@link MasterChannel}. If the answer is late, it
+ * runs a second time. A callback for a plain value receives {@code null} if there is no
+ * usable answer.
  */
 public final class Master implements MasterChannel.Listener {
 

@@ -103,6 +103,7 @@ final class MasterChannel {
 
 	/**
 	 * Send a request once the window allows it. It is dropped if its lease elapses first.
+	 * Behind the releases, it waits for at most {@link #MAX_WAIT_TIMEOUTS} node timeouts.
 	 * @param operation calls the node
 	 * @param callback receives the answer, a {@link TimeoutException}, a
 	 * {@link NotSentException} if the request is never sent, or another failure

@@ -81,7 +81,8 @@ public final class Contender {
 
 	/**
 	 * Join the queues of the masters at the end of a batch, and wait for the next turn.
-	 * @param release completes when the masters have confirmed the release of the lock
+	 * @param release completes when the release is confirmed or has failed; only
+	 * {@link #hurryFirstRound()} waits for it
 	 */
 	public void beginAfter(CompletableFuture<?> release) {
 		this.retries.beginAfter(release, newRequest(1), this.caller.timeLeft());

@@ -135,7 +135,7 @@ final class RetrySchedule {
 	 * waits until it is next. The replies of the masters count as announcements. After a
 	 * recent foreign holder, it also joins the queue, but waits for one node timeout, so
 	 * that the foreign client can acquire the lock.
-	 * @param release completes when the masters have confirmed the release
+	 * @param release completes when the release is confirmed or has failed
 	 * @param longest the maximum wait before the round
 	 */
 	void beginAfter(CompletableFuture<?> release, LockRequest request, Duration longest) {

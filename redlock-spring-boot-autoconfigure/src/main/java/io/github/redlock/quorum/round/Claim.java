@@ -115,8 +115,9 @@ final class Claim {
 	/**
 	 * Release the lock, unless that would change nothing on the master.
 	 * @param stayQueued whether this process keeps its place in the queues
-	 * @param answer receives {@code true} if the master is rid of the lock, and
-	 * {@code null} if it was not asked or has not answered
+	 * @param answer receives {@code true} if the master is rid of the lock, or the
+	 * acquisition was withdrawn just now; {@code null} if the master needs no release or
+	 * has not answered
 	 */
 	void release(boolean stayQueued, Consumer<@Nullable Boolean> answer) {
 		boolean withdrawn = this.withdrawal != null && this.withdrawal.withdraw();
