@@ -278,6 +278,7 @@ class LockOnRealMastersTests {
 		List<String> keys = IntStream.range(0, 1000).mapToObj((i) -> this.key + ":" + i).toList();
 		try (Lease lease = this.redLock.lock(keys).acquire()) {
 			lease.renew();
+			assertThat(this.redLock.lock(keys.get(999)).waitFor(Duration.ZERO).tryAcquire()).isEmpty();
 			assertThat(holders(keys.get(999))).isGreaterThanOrEqualTo(3);
 		}
 		this.redLock.lock(keys.get(0), keys.get(999)).run(() -> {

@@ -126,6 +126,7 @@ class FutureTests {
 
 		};
 		CompletableFuture<String> result = this.jobs.future(work);
+		await().until(() -> this.application.holders("jobs") == 3);
 		await().until(() -> work.getNumberOfDependents() > 0);
 		result.cancel(true);
 		assertThat(locked).isCompletedWithValue(true);
@@ -234,6 +235,7 @@ class FutureTests {
 	void holdsTheLockIfOnlyTheCallerTimesOut() {
 		CompletableFuture<String> work = new CompletableFuture<>();
 		CompletableFuture<String> result = this.jobs.future(work);
+		await().until(() -> this.application.holders("jobs") == 3);
 		await().until(() -> work.getNumberOfDependents() > 0);
 		assertThat(result.orTimeout(10, TimeUnit.MILLISECONDS)).failsWithin(SOON);
 		assertThat(work).isNotDone();

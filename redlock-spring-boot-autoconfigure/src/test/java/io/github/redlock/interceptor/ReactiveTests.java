@@ -167,6 +167,7 @@ class ReactiveTests {
 		AtomicBoolean requested = new AtomicBoolean();
 		Flux<String> work = Flux.<String>never().doOnRequest((count) -> requested.set(true));
 		Disposable subscription = this.jobs.flux(() -> work.doOnCancel(() -> cancelled.set(true))).subscribe();
+		await().until(() -> this.application.holders("jobs") == 3);
 		await().untilTrue(requested);
 		subscription.dispose();
 		assertThat(cancelled).isTrue();
@@ -253,6 +254,7 @@ class ReactiveTests {
 		Disposable subscription = this.jobs.flux(() -> Flux.<String>create((sink) -> sink.onCancel(() -> {
 			throw new IllegalStateException("the connection is broken");
 		}).onRequest((count) -> requested.set(true)))).subscribe();
+		await().until(() -> this.application.isLocked("jobs"));
 		await().untilTrue(requested);
 		subscription.dispose();
 		await().until(() -> !this.application.isLocked("jobs"));
