@@ -47,6 +47,12 @@ final class RedisGroup implements AutoCloseable {
 
 	private static final int SENTINELS = 3;
 
+	/**
+	 * With one second, a Sentinel sometimes declares the promoted replica down, and
+	 * starts a second failover.
+	 */
+	private static final Duration DOWN_AFTER = Duration.ofSeconds(3);
+
 	private static final Pattern STATUS = Pattern
 		.compile("name=" + NAME + ",status=(\\w+),address=[^,]*:(\\d+),slaves=(\\d+),sentinels=(\\d+)");
 
@@ -193,7 +199,7 @@ final class RedisGroup implements AutoCloseable {
 			Files.write(config,
 					List.of("port " + port, bind(), "dir " + this.directory,
 							"sentinel monitor " + NAME + " " + this.host + " " + primary + " 2",
-							"sentinel down-after-milliseconds " + NAME + " 1000",
+							"sentinel down-after-milliseconds " + NAME + " " + DOWN_AFTER.toMillis(),
 							"sentinel failover-timeout " + NAME + " 5000", "sentinel parallel-syncs " + NAME + " 2"));
 			return new ProcessBuilder(executable, config.toString(), "--sentinel").redirectErrorStream(true)
 				.redirectOutput(this.directory.resolve("sentinel-" + port + ".log").toFile())

@@ -24,6 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import io.github.redlock.Lease;
 import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.RedLockClient;
+import io.github.redlock.quorum.QuorumLocks;
+import io.github.redlock.quorum.master.MasterStatus.Condition;
 import io.github.redlock.test.RedisMaster;
 import io.github.redlock.test.RedisMasters;
 import org.junit.jupiter.api.AfterEach;
@@ -125,8 +127,9 @@ class SentinelGroupTests {
 					});
 					assertThat(other.lock("held").waitFor(Duration.ZERO).tryAcquire()).isEmpty();
 					assertThat(lease.isValid()).isTrue();
-					return this.group.primary() != former;
+					return this.group.primary() != former && isGroupRecovering(second);
 				});
+				// only now, since the lease cannot be renewed while this master hangs
 				this.masters.get(1).hang();
 				await().atMost(LONG)
 					.untilAsserted(() -> assertThatExceptionOfType(QuorumUnavailableException.class)
@@ -177,7 +180,7 @@ class SentinelGroupTests {
 	@Test
 	@Tag("long")
 	void excludesOthersIfAFormerPrimaryIsPromotedAgain() {
-		Duration length = Duration.ofSeconds(8);
+		Duration length = Duration.ofSeconds(15);
 		try (ConfigurableApplicationContext first = start(length, this.masters.get(0).address(), NOWHERE);
 				ConfigurableApplicationContext second = start(length)) {
 			Lease lease = acquireWithoutRenewal(first, length);
@@ -236,7 +239,7 @@ class SentinelGroupTests {
 						.acquire()) {
 				CompletableFuture<Lease> asked = redLock.lock("held")
 					.lease(length)
-					.waitFor(Duration.ofSeconds(2))
+					.waitFor(Duration.ofSeconds(6))
 					.acquireAsync();
 				Thread.sleep(15);
 				former.resume();
@@ -302,8 +305,9 @@ class SentinelGroupTests {
 			}
 		}
 		try (ConfigurableApplicationContext context = start(Duration.ZERO, first, NOWHERE)) {
-			assertThatExceptionOfType(QuorumUnavailableException.class).isThrownBy(
-					() -> context.getBean(RedLockClient.class).lock("refused").waitFor(Duration.ZERO).acquire());
+			await().untilAsserted(() -> assertThatExceptionOfType(QuorumUnavailableException.class)
+				.isThrownBy(() -> context.getBean(RedLockClient.class).lock("refused").waitFor(Duration.ZERO).acquire())
+				.withMessageContaining("requires a password"));
 		}
 	}
 
@@ -317,6 +321,10 @@ class SentinelGroupTests {
 			assertThat(second.isValid()).isTrue();
 			assertThat(second.token()).isGreaterThan(lease.token());
 		}
+	}
+
+	private static boolean isGroupRecovering(ConfigurableApplicationContext context) {
+		return context.getBean(QuorumLocks.class).checkMasters().join().get(2).condition() == Condition.RECOVERING;
 	}
 
 	private boolean isHeldByGroup(String key) {
