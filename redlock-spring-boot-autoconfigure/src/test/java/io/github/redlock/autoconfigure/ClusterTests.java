@@ -19,6 +19,7 @@ package io.github.redlock.autoconfigure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -36,6 +37,7 @@ import io.github.redlock.redisson.RedissonSettings;
 import io.github.redlock.redisson.Topology;
 import io.github.redlock.test.RedisMaster;
 import io.github.redlock.test.RedisMasters;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -90,7 +92,7 @@ class ClusterTests {
 		RedLockClient one = instance();
 		RedLockClient other = instance();
 		Lease lease = one.lock("orders:7", "{stock}:3").waitFor(LONG).acquire();
-		assertThat(other.lock("{stock}:3").tryAcquire()).isEmpty();
+		assertBusy(other, "{stock}:3");
 		lease.close();
 		List<Duration> handOvers = new ArrayList<>();
 		for (int i = 0; i < 5; i++) {
@@ -102,10 +104,20 @@ class ClusterTests {
 			.isEqualTo(":1");
 	}
 
+	// the client may still be connecting; only its first attempt with a quorum counts
+	static void assertBusy(RedLockClient client, String key) {
+		Optional<Lease> lease = awaitQuorum().until(client.lock(key)::tryAcquire, (decided) -> true);
+		assertThat(lease).isEmpty();
+	}
+
+	private static ConditionFactory awaitQuorum() {
+		return await().atMost(LONG).ignoreExceptionsInstanceOf(QuorumUnavailableException.class);
+	}
+
 	private static Duration handOver(RedLockClient one, RedLockClient other) throws Exception {
 		Lease lease = one.lock("orders:7").waitFor(LONG).acquire();
 		var next = other.lock("orders:7").waitFor(LONG).acquireAsync();
-		await().untilAsserted(() -> assertThat(one.inspect("orders:7").orElseThrow().waiting()).isOne());
+		awaitQuorum().untilAsserted(() -> assertThat(one.inspect("orders:7").orElseThrow().waiting()).isOne());
 		long start = System.nanoTime();
 		lease.close();
 		next.get().close();
@@ -122,12 +134,13 @@ class ClusterTests {
 		long start = System.nanoTime();
 		former.kill();
 		await().atMost(LONG).until(() -> cluster.owner() != null);
+		long promoted = System.nanoTime();
 		// as a supervisor does: a primary votes only while a replica follows it
 		former.start();
 		Lease next = other.lock("failover").waitFor(LONG).acquire();
 		assertThat(lease.isValid()).isFalse();
 		Duration time = Duration.ofNanos(System.nanoTime() - start);
-		assertThat(time).isGreaterThan(QUARANTINE);
+		assertThat(Duration.ofNanos(System.nanoTime() - promoted)).isGreaterThan(QUARANTINE);
 		System.out.printf("Without locks after a failover of a cluster: %d ms, 3000 of them in quarantine%n",
 				time.toMillis());
 		next.close();
@@ -246,9 +259,9 @@ class ClusterTests {
 	private static RedissonMasters connectWithoutPolling() {
 		MasterAddress address = new MasterAddress("cluster", List.of("redis://" + cluster.endpoint()), Topology.CLUSTER,
 				null, () -> new MasterCredentials(null, null), 0, null);
-		Duration second = Duration.ofSeconds(1);
+		Duration timeout = Duration.ofSeconds(5);
 		return new RedissonMasters(List.of(address),
-				new RedissonSettings("lock:", second, LONG, QUARANTINE, second, false, "test"));
+				new RedissonSettings("lock:", timeout, LONG, QUARANTINE, timeout, false, "test"));
 	}
 
 	private static void awaitSubscribedKeys(long expected) {
@@ -272,7 +285,7 @@ class ClusterTests {
 			});
 			masters.get(0).kill();
 			try (Lease lease = one.lock("mixed").waitFor(LONG).acquire()) {
-				assertThat(other.lock("mixed").tryAcquire()).isEmpty();
+				assertBusy(other, "mixed");
 				assertThat(lease.isValid()).isTrue();
 			}
 		}

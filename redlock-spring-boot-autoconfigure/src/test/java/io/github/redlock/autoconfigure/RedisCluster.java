@@ -138,7 +138,7 @@ final class RedisCluster implements AutoCloseable {
 		// cluster
 		String key = MasterProbe.of(source).command("RANDOMKEY");
 		while (!key.isEmpty() && !key.equals("$-1") && !key.equals("null")) {
-			MasterProbe.of(source).command("MIGRATE", "127.0.0.1", port, key, "0", "1000");
+			MasterProbe.of(source).command("MIGRATE", "127.0.0.1", port, key, "0", "1000", "REPLACE");
 			key = MasterProbe.of(source).command("RANDOMKEY");
 		}
 		for (RedisMaster node : running()) {

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import io.github.redlock.Lease;
+import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.RedLockClient;
 import io.github.redlock.scenarios.ServerClocks;
 import io.github.redlock.test.RedisMaster;
@@ -36,6 +37,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -93,7 +95,7 @@ class ReplicatedEndpointTests {
 		RedLockClient one = instance();
 		RedLockClient other = instance();
 		Lease lease = one.lock("held").waitFor(LONG).acquire();
-		assertThat(other.lock("held").tryAcquire()).isEmpty();
+		ClusterTests.assertBusy(other, "held");
 		long start = System.nanoTime();
 		this.servers.get(0).kill();
 		follow(this.servers.get(1), this.servers.get(2));
@@ -129,11 +131,25 @@ class ReplicatedEndpointTests {
 			address.forwardNewConnectionsTo(group.get(1));
 			follow(group.get(1), group.get(0));
 			MasterProbe primary = MasterProbe.of(group.get(1));
+			// at first, it has the replicated record of the former primary
 			await().atMost(LONG)
-				.until(() -> primary.command("GET", "redlock:recovery").matches("(?s).*\\w{40} \\d+ .*"));
-			await().during(Duration.ofSeconds(1))
+				.until(() -> primary.command("INFO", "replication")
+					.contains("master_replid:" + primary.command("GET", "redlock:recovery").split(" ")[0]));
+			await().during(Duration.ofSeconds(2))
 				.until(() -> primary.command("GET", "redlock:recovery").matches("(?s).*\\w{40} \\d+ 0 \\d+.*"));
 		}
+	}
+
+	@Test
+	void voteCountsOnlyOnceAReplicaHasAcknowledgedIt() {
+		RedLockClient client = instance();
+		client.lock("before").waitFor(LONG).acquire().close();
+		// the primary still lists them as online, with a lag of less than 10 s
+		this.servers.get(1).hang();
+		this.servers.get(2).hang();
+		assertThatExceptionOfType(QuorumUnavailableException.class).isThrownBy(client.lock("unreplicated")::tryAcquire);
+		this.servers.get(1).resume();
+		client.lock("after").waitFor(LONG).acquire().close();
 	}
 
 	@Test

@@ -120,7 +120,7 @@ class RenewalTests extends TwoInstances {
 	@Test
 	void reportsALateRenewalInEachOutageBeforeTheLeaseIsLost(CapturedOutput output) {
 		try (Instance instance = Instance.start(this.masters.nodes());
-				Lease lease = instance.lock(this.key).lease(Duration.ofSeconds(4)).acquire()) {
+				Lease lease = instance.lock(this.key).lease(Duration.ofSeconds(8)).acquire()) {
 			String late = "The lock on [" + this.key + "] was not renewed in time: it expires in ";
 			for (int outages = 1; outages <= 2; outages++) {
 				int expected = outages;
@@ -130,7 +130,7 @@ class RenewalTests extends TwoInstances {
 				soon().until(() -> StringUtils.countOccurrencesOf(output.getOut(), late) == expected);
 				assertThat(lease.isValid()).isTrue();
 				this.masters.heal();
-				soon().until(() -> lease.remaining().compareTo(Duration.ofSeconds(3)) > 0);
+				soon().until(() -> lease.remaining().compareTo(Duration.ofSeconds(6)) > 0);
 				soon().until(
 						() -> StringUtils.countOccurrencesOf(output.getOut(), "Locks are renewed again") == expected);
 			}
@@ -213,7 +213,7 @@ class RenewalTests extends TwoInstances {
 		try (Lease lease = this.one.lock(this.key).lease(length).acquire()) {
 			IntStream.range(0, 3).mapToObj(this.masters::get).forEach(RedisMaster::hang);
 			// a renewal is due after a third
-			soon().until(() -> lease.remaining().compareTo(Duration.ofSeconds(6)) < 0);
+			soon().until(() -> lease.remaining().compareTo(Duration.ofMillis(5500)) < 0);
 			this.masters.heal();
 			// immediately, not when the next one is due
 			soon().atMost(Duration.ofSeconds(2)).until(() -> lease.remaining().compareTo(Duration.ofSeconds(8)) > 0);
@@ -223,13 +223,13 @@ class RenewalTests extends TwoInstances {
 
 	@Test
 	void doesNotFloodTheOtherMastersIfAMajorityHangs() {
-		try (Lease lease = this.one.lock(this.key).lease(Duration.ofSeconds(5)).acquire()) {
+		try (Lease lease = this.one.lock(this.key).lease(Duration.ofSeconds(12)).acquire()) {
 			IntStream.range(0, 3).mapToObj(this.masters::get).forEach(RedisMaster::hang);
 			long before = probe(4).calls("hexists");
-			soon().until(() -> lease.remaining().compareTo(Duration.ofMillis(1500)) < 0);
+			soon().until(() -> lease.remaining().compareTo(Duration.ofSeconds(6)) < 0);
 			assertThat(probe(4).calls("hexists") - before).isBetween(3L, 15L);
 			this.masters.heal();
-			soon().until(() -> lease.remaining().compareTo(Duration.ofSeconds(2)) > 0);
+			soon().until(() -> lease.remaining().compareTo(Duration.ofSeconds(7)) > 0);
 		}
 	}
 

@@ -185,14 +185,15 @@ class TimeTests extends TwoInstances {
 
 	@Test
 	void remainingValidityNeverExceedsTheTimeKeptByAQuorum() {
+		Duration length = Duration.ofSeconds(3);
 		List<Wire> wires = wires();
 		try (Instance instance = instance(addresses(wires), "redlock.node-timeout=1s")) {
 			instance.lock("warm").acquire().close();
 			wires.forEach((wire) -> wire.delayAnswers(Duration.ofMillis(100)));
-			try (Lease lease = instance.lock(this.key).lease(LEASE).acquire()) {
+			try (Lease lease = instance.lock(this.key).lease(length).acquire()) {
 				long start = System.nanoTime();
 				Duration greatest = Duration.ZERO;
-				while (since(start).compareTo(Duration.ofMillis(1500)) < 0) {
+				while (since(start).compareTo(length.plusMillis(500)) < 0) {
 					long asked = System.nanoTime();
 					Duration remaining = lease.remaining();
 					Duration kept = keptByAQuorum();
@@ -202,7 +203,7 @@ class TimeTests extends TwoInstances {
 					probe(0).command("PEXPIRE", stored(this.key), "60000");
 					probe(1).command("PEXPIRE", stored(this.key), "60000");
 				}
-				assertThat(greatest).isGreaterThan(LEASE.dividedBy(2));
+				assertThat(greatest).isGreaterThan(length.dividedBy(2));
 				assertThat(lease.isValid()).isTrue();
 			}
 		}
