@@ -222,14 +222,16 @@ class SentinelGroupTests {
 		RedisMaster former = this.group.server(0);
 		// Redisson does not notice the hang, as if this process were paused as well
 		try (ConfigurableApplicationContext first = start(quarantine, this.masters.get(0).address(), NOWHERE,
-				"redlock.connect-timeout=60s", "redlock.node-timeout=1s")) {
+				"redlock.connect-timeout=60s", "redlock.node-timeout=15s", "redlock.lease=60s")) {
 			RedLockClient redLock = first.getBean(RedLockClient.class);
 			redLock.lock("served").waitFor(LONG).run(() -> {
 			});
 			this.group.moveSentinels();
 			former.hang();
-			// the acknowledgements of some seconds
-			Thread.sleep(3000);
+			// waits in the socket; a later request might not be sent to a silent master
+			CompletableFuture<Lease> asked = redLock.lock("held").waitFor(Duration.ZERO).acquireAsync();
+			// replicas send an acknowledgement every second
+			Thread.sleep(1500);
 			this.group.promote(this.group.server(1), former);
 			try (ConfigurableApplicationContext second = start(quarantine, NOWHERE, this.masters.get(1).address());
 					Lease other = second.getBean(RedLockClient.class)
@@ -237,17 +239,12 @@ class SentinelGroupTests {
 						.lease(length)
 						.waitFor(LONG)
 						.acquire()) {
-				CompletableFuture<Lease> asked = redLock.lock("held")
-					.lease(length)
-					.waitFor(Duration.ofSeconds(6))
-					.acquireAsync();
-				Thread.sleep(15);
 				former.resume();
-				// an earlier request may still be waiting for a replica
+				// the round may time out while the primary waits for a replica
 				assertThatThrownBy(asked::get)
 					.hasMessageMatching("(?s).*group@\\S+ (a primary that no replica seems to follow|no answer).*");
 				assertThat(other.isValid()).isTrue();
-				await().until(() -> MasterProbe.of(former).command("EXISTS", "lock:held").equals(":0"));
+				await().atMost(LONG).until(() -> MasterProbe.of(former).command("EXISTS", "lock:held").equals(":0"));
 			}
 		}
 	}
