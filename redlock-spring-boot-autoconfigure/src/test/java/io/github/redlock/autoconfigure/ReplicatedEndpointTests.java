@@ -131,10 +131,9 @@ class ReplicatedEndpointTests {
 			address.forwardNewConnectionsTo(group.get(1));
 			follow(group.get(1), group.get(0));
 			MasterProbe primary = MasterProbe.of(group.get(1));
-			// at first, it has the replicated record of the former primary
-			await().atMost(LONG)
-				.until(() -> primary.command("INFO", "replication")
-					.contains("master_replid:" + primary.command("GET", "redlock:recovery").split(" ")[0]));
+			// at first, it may have the replicated record of the former primary
+			String run = primary.command("INFO", "replication").replaceAll("(?s).*master_replid:(\\w+).*", "$1");
+			await().atMost(LONG).until(() -> primary.command("GET", "redlock:recovery").startsWith(run));
 			await().during(Duration.ofSeconds(2))
 				.until(() -> primary.command("GET", "redlock:recovery").matches("(?s).*\\w{40} \\d+ 0 \\d+.*"));
 		}

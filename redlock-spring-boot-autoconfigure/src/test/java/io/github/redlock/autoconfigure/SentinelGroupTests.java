@@ -114,7 +114,7 @@ class SentinelGroupTests {
 
 	@Test
 	void groupVotesAgainAfterTheQuarantineOfAFailover() {
-		Duration quarantine = Duration.ofSeconds(4);
+		Duration quarantine = Duration.ofSeconds(6);
 		try (ConfigurableApplicationContext first = start(quarantine);
 				ConfigurableApplicationContext second = start(quarantine)) {
 			RedLockClient redLock = first.getBean(RedLockClient.class);
@@ -217,10 +217,9 @@ class SentinelGroupTests {
 	@Test
 	@Tag("long")
 	void replacedPrimaryDoesNotVoteWhenItResumes() throws Exception {
-		Duration length = Duration.ofSeconds(2);
 		Duration quarantine = Duration.ofSeconds(4);
 		RedisMaster former = this.group.server(0);
-		// Redisson does not notice the hang, as if this process were paused as well
+		// the timeouts and the lease outlast the hang, as if this process were paused too
 		try (ConfigurableApplicationContext first = start(quarantine, this.masters.get(0).address(), NOWHERE,
 				"redlock.connect-timeout=60s", "redlock.node-timeout=15s", "redlock.lease=60s")) {
 			RedLockClient redLock = first.getBean(RedLockClient.class);
@@ -233,12 +232,9 @@ class SentinelGroupTests {
 			// replicas send an acknowledgement every second
 			Thread.sleep(1500);
 			this.group.promote(this.group.server(1), former);
-			try (ConfigurableApplicationContext second = start(quarantine, NOWHERE, this.masters.get(1).address());
-					Lease other = second.getBean(RedLockClient.class)
-						.lock("held")
-						.lease(length)
-						.waitFor(LONG)
-						.acquire()) {
+			try (ConfigurableApplicationContext second = start(quarantine, NOWHERE, this.masters.get(1).address(),
+					"redlock.node-timeout=1s");
+					Lease other = second.getBean(RedLockClient.class).lock("held").waitFor(LONG).acquire()) {
 				former.resume();
 				// the round may time out while the primary waits for a replica
 				assertThatThrownBy(asked::get)

@@ -196,7 +196,8 @@ class TimeTests extends TwoInstances {
 				while (since(start).compareTo(length.plusMillis(500)) < 0) {
 					long asked = System.nanoTime();
 					Duration remaining = lease.remaining();
-					Duration kept = keptByAQuorum();
+					// the masters keep it one node timeout longer, to cover clock steps
+					Duration kept = keptByAQuorum().minusSeconds(1);
 					assertThat(remaining).isLessThanOrEqualTo(kept.plus(since(asked)).plusMillis(1));
 					greatest = Stream.of(greatest, remaining).max(Comparator.naturalOrder()).get();
 					// locks on a minority do not count
