@@ -124,6 +124,15 @@ final class RedisGroup implements AutoCloseable {
 	}
 
 	/**
+	 * Kill the primary, and wait until the Sentinels have promoted a replica.
+	 */
+	void failOver() {
+		RedisMaster former = primary();
+		former.kill();
+		await().atMost(Duration.ofSeconds(30)).until(() -> primary() != former);
+	}
+
+	/**
 	 * Promote a server and make all others its replicas, as the Sentinels do. Servers can
 	 * be left out, as if the Sentinels could not reach them.
 	 * @param primary the new primary

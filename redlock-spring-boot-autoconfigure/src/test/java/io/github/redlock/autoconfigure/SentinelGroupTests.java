@@ -157,9 +157,7 @@ class SentinelGroupTests {
 				Lease lease = first.getBean(RedLockClient.class).lock("held").acquire()) {
 			second.getBean(RedLockClient.class).lock("held").waitFor(LONG.multipliedBy(3)).acquireAsync();
 			await().until(() -> MasterProbe.of(this.group.primary()).subscribedProcesses() == 1);
-			RedisMaster former = this.group.primary();
-			former.kill();
-			await().atMost(LONG).until(() -> this.group.primary() != former);
+			this.group.failOver();
 			await().atMost(LONG).until(() -> MasterProbe.of(this.group.primary()).subscribedProcesses() == 1);
 		}
 	}
@@ -298,9 +296,10 @@ class SentinelGroupTests {
 			}
 		}
 		try (ConfigurableApplicationContext context = start(Duration.ZERO, first, NOWHERE)) {
-			await().untilAsserted(() -> assertThatExceptionOfType(QuorumUnavailableException.class)
+			await().until(() -> assertThatExceptionOfType(QuorumUnavailableException.class)
 				.isThrownBy(() -> context.getBean(RedLockClient.class).lock("refused").waitFor(Duration.ZERO).acquire())
-				.withMessageContaining("requires a password"));
+				.actual()
+				.getMessage(), (message) -> message.contains("requires a password"));
 		}
 	}
 

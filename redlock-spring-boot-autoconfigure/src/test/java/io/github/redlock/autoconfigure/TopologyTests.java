@@ -91,11 +91,7 @@ class TopologyTests {
 	@Test
 	void twoServersAndASentinelGroup() throws Exception {
 		try (RedisMasters masters = RedisMasters.start(2); RedisGroup group = new RedisGroup(2)) {
-			Duration gap = run(() -> {
-				RedisMaster former = group.primary();
-				former.kill();
-				await().atMost(LONG).until(() -> group.primary() != former);
-			}, "redlock.nodes[0].address=" + masters.get(0).address(),
+			Duration gap = run(group::failOver, "redlock.nodes[0].address=" + masters.get(0).address(),
 					"redlock.nodes[1].address=" + masters.get(1).address(),
 					"redlock.nodes[2].sentinel.master=" + RedisGroup.NAME,
 					"redlock.nodes[2].sentinel.nodes=" + group.sentinelNodes());
