@@ -49,7 +49,7 @@ public final class InMemoryMasters implements Masters {
 
 	private final CallbackPool callbacks = new CallbackPool(new DaemonThreadFactory("redlock-callback"));
 
-	private final EventLoop eventLoop = new EventLoop(this::runOnTimer, this::schedule);
+	private final EventLoop eventLoop = new EventLoop(this::runOnTimer, this::schedule, System::nanoTime);
 
 	private final InMemoryNode node;
 

@@ -84,7 +84,7 @@ public final class WarmUp {
 
 	// runs on the calling thread, and without a timer, so that nothing has to be closed
 	private static RedLockClient process(InMemoryNode node) {
-		EventLoop loop = new EventLoop(Runnable::run, (task, delay) -> Timer.Cancellable.NONE);
+		EventLoop loop = new EventLoop(Runnable::run, (task, delay) -> Timer.Cancellable.NONE, () -> 0);
 		QuorumLocks locks = new QuorumLocks(List.of(node), SETTINGS, Clocks.system(), loop, new Random(), Runnable::run,
 				List.of(), QuorumObserver.NONE);
 		return new QuorumRedLockClient(locks, new LockOptions(LONG, LONG));

@@ -19,6 +19,7 @@ package io.github.redlock.quorum;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -285,7 +286,10 @@ final class Acquisition implements Contender.Caller {
 				next.lossToReport = this.lossToReport;
 			}
 			next.queueTimeout.cancel();
-			next.runOrFail(next.contender::begin);
+			// callers are often cancelled together, and each would cost a round
+			if (!next.outcome.isCancelled()) {
+				next.runOrFail(next.contender::begin);
+			}
 		}
 	}
 
@@ -344,8 +348,9 @@ final class Acquisition implements Contender.Caller {
 		leaveLocalQueues();
 	}
 
-	@Nullable LockWaiter waiter() {
-		return this.doneWaiting ? null : LockWaiter.of(this.options.name(), this.keys, elapsed(), this.context);
+	Optional<LockWaiter> waiter() {
+		return this.doneWaiting ? Optional.empty()
+				: Optional.of(LockWaiter.of(this.options.name(), this.keys, elapsed(), this.context));
 	}
 
 	private @Nullable Acquisition successor() {

@@ -21,9 +21,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -219,10 +220,14 @@ public final class QuorumLocks implements AutoCloseable {
 	 * Return the callers in this process that wait for a lock, in no particular order.
 	 */
 	public List<LockWaiter> waiting() {
-		return CompletableFuture
-			.supplyAsync(() -> this.context.callers().all().map(Acquisition::waiter).filter(Objects::nonNull).toList(),
-					this.loop::executeForCaller)
+		Executor loop = this.loop::executeForCaller;
+		List<Acquisition> callers = CompletableFuture.supplyAsync(() -> this.context.callers().all().toList(), loop)
 			.join();
+		// a task for each caller, so that renewals can run in between
+		List<CompletableFuture<Optional<LockWaiter>>> waiters = callers.stream()
+			.map((caller) -> CompletableFuture.supplyAsync(caller::waiter, loop))
+			.toList();
+		return waiters.stream().flatMap((waiter) -> waiter.join().stream()).toList();
 	}
 
 	/**

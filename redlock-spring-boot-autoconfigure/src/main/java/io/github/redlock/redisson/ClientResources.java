@@ -55,7 +55,7 @@ final class ClientResources {
 	private final HashedWheelTimer timer = new HashedWheelTimer(new DefaultThreadFactory("redlock-timer", true),
 			TICK_MILLIS, TimeUnit.MILLISECONDS);
 
-	private final EventLoop engineLoop = new EventLoop(this::runTurn, this::schedule);
+	private final EventLoop engineLoop = new EventLoop(this::runTurn, this::schedule, System::nanoTime);
 
 	private final ThreadPoolExecutor connector;
 

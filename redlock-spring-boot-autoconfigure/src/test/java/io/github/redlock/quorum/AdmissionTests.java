@@ -57,8 +57,9 @@ class AdmissionTests {
 		}
 		AtomicBoolean lost = new AtomicBoolean();
 		nodes.set(2, losingTheFirstAdmission(nodes.get(2), lost));
-		QuorumLocks locks = new QuorumLocks(nodes, Simulation.SETTINGS, client, new EventLoop(Runnable::run, client),
-				new Random(1), Runnable::run, List.of(), QuorumObserver.NONE);
+		QuorumLocks locks = new QuorumLocks(nodes, Simulation.SETTINGS, client,
+				new EventLoop(Runnable::run, client, () -> 0), new Random(1), Runnable::run, List.of(),
+				QuorumObserver.NONE);
 		CompletableFuture<Lease> lease = locks.acquireAsync(List.of("a"),
 				new LockOptions(Duration.ofSeconds(5), Duration.ofSeconds(3)));
 		world.runUntil(world.now() + TimeUnit.SECONDS.toNanos(3), () -> {

@@ -17,18 +17,24 @@
 package io.github.redlock.quorum;
 
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.AbstractList;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 
 import io.github.redlock.Lease;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests that the work for a waiting caller is linear in the number of its keys. It runs
- * on the event loop, where it delays renewals.
+ * Tests that callers with many keys delay renewals neither on the event loop nor on the
+ * masters.
  */
 class ManyKeysTests {
 
@@ -69,6 +75,45 @@ class ManyKeysTests {
 		assertThat(this.keys.reads / KEYS).isBetween(1, MAX_READS_PER_KEY);
 	}
 
+	@Test
+	void callersThatAreCancelledTogetherBeginNoRound() {
+		List<CompletableFuture<Lease>> cancelled = new ArrayList<>(List.of(waitForAnotherProcess()));
+		IntStream.range(0, 300).forEach((i) -> cancelled.add(this.process.acquireAsync(this.keys, PATIENT)));
+		CompletableFuture<Lease> last = this.process.acquireAsync(List.of("key:1"), PATIENT);
+		int before = this.world.requests();
+		this.world.whileLoopIsBusy(this.process, () -> cancelled.forEach((caller) -> caller.cancel(false)));
+		assertThat(last).isCompleted();
+		assertThat(this.world.requests() - before).isOne();
+		assertThat(this.world.waiting("key:0")).isEmpty();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1000, 70", "1000, 100", "1000, 200", "300, 300", "100, 800" })
+	void requestsThatTakeLongerThanTheNodeTimeoutCostNoLease(int keys, long microsPerKey) {
+		Lease renewed = this.process.acquireAsync(List.of("renewed"), PATIENT.withLease(Duration.ofSeconds(2))).join();
+		this.world.slowDownMaster(Duration.ofNanos(1));
+		this.world.slowDownEachKey(Duration.of(microsPerKey, ChronoUnit.MICROS));
+		for (int caller = 0; caller < 30; caller++) {
+			String prefix = caller + ":";
+			this.process.acquireAsync(IntStream.range(0, keys).mapToObj((i) -> prefix + i).toList(), PATIENT)
+				.thenAccept(Lease::closeAsync);
+		}
+		this.world.run(Duration.ofSeconds(10));
+		assertThat(renewed.isValid()).isTrue();
+	}
+
+	@Test
+	void otherTasksRunWhileTheWaitingCallersAreListed() {
+		waitForAnotherProcess();
+		IntStream.range(0, 9).forEach((i) -> this.process.acquireAsync(this.keys, PATIENT));
+		this.keys.reads = 0;
+		AtomicInteger readsBeforeTask = new AtomicInteger();
+		this.keys.nextRead = new CompletableFuture<>();
+		this.keys.nextRead.thenRunAsync(() -> readsBeforeTask.set(this.keys.reads), this.world.loop(this.process));
+		assertThat(this.process.waiting()).hasSize(10);
+		assertThat(readsBeforeTask).hasValueBetween(1, this.keys.reads / 2);
+	}
+
 	private CompletableFuture<Lease> waitForAnotherProcess() {
 		assertThat(this.world.process().acquireAsync(List.of("key:0"), PATIENT)).isCompleted();
 		return this.process.acquireAsync(new CountingKeys(), PATIENT);
@@ -78,9 +123,12 @@ class ManyKeysTests {
 
 		private int reads;
 
+		private CompletableFuture<Integer> nextRead = new CompletableFuture<>();
+
 		@Override
 		public String get(int index) {
 			this.reads++;
+			this.nextRead.complete(index);
 			return "key:" + index;
 		}
 

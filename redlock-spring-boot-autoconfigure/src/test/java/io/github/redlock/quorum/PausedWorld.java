@@ -91,6 +91,8 @@ final class PausedWorld implements InvocationHandler, Clocks {
 
 	private Duration timePerRequest = Duration.ZERO;
 
+	private Duration timePerKey = Duration.ZERO;
+
 	private Duration shortestLatency = Duration.ZERO;
 
 	private Duration jitter = Duration.ZERO;
@@ -150,7 +152,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	private QuorumLocks process(long seed, List<LockNode> fastMasters) {
 		List<LockNode> masters = new ArrayList<>(fastMasters);
 		masters.add(node(this));
-		Quorum quorum = Quorum.of(masters, SETTINGS, this, new EventLoop(Runnable::run, this::schedule),
+		Quorum quorum = Quorum.of(masters, SETTINGS, this, new EventLoop(Runnable::run, this::schedule, () -> 0),
 				QuorumObserver.NONE);
 		QuorumLocks process = new QuorumLocks(quorum, masters.get(0).instanceName(), new Random(seed), Runnable::run,
 				this.listeners, QuorumObserver.NONE);
@@ -220,7 +222,11 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	 * @param calls the calls
 	 */
 	void whileLoopIsBusy(QuorumLocks process, Runnable calls) {
-		CompletableFuture.runAsync(calls, this.processes.get(process).loop()).join();
+		CompletableFuture.runAsync(calls, loop(process)).join();
+	}
+
+	EventLoop loop(QuorumLocks process) {
+		return this.processes.get(process).loop();
 	}
 
 	/**
@@ -298,6 +304,14 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	 */
 	void slowDownMaster(Duration time) {
 		this.timePerRequest = time;
+	}
+
+	/**
+	 * Let a {@link #slowDownMaster slow} master take longer for requests with more keys.
+	 * @param time the additional time for each key
+	 */
+	void slowDownEachKey(Duration time) {
+		this.timePerKey = time;
 	}
 
 	/**
@@ -430,6 +444,9 @@ final class PausedWorld implements InvocationHandler, Clocks {
 			return result;
 		}
 		this.busyUntil = Math.max(this.busyUntil, this.nanos) + this.timePerRequest.toNanos();
+		if (method.getParameterCount() > 0 && arguments[0] instanceof LockRequest request) {
+			this.busyUntil += request.keys().size() * this.timePerKey.toNanos();
+		}
 		CompletableFuture<Void> due = new CompletableFuture<>();
 		schedule(() -> due.complete(null), Duration.ofNanos(this.busyUntil - this.nanos));
 		return due.thenCompose((now) -> answer);

@@ -633,8 +633,8 @@ class QueueTests implements InvocationHandler, Clocks {
 		LockNode master = (LockNode) Proxy.newProxyInstance(LockNode.class.getClassLoader(),
 				new Class<?>[] { LockNode.class }, this);
 		QuorumLocks locks = new QuorumLocks(List.of(master), Simulation.SETTINGS, this,
-				new EventLoop(this::runUnlessBlocked, this::schedule), new Random(1), callbacks::execute, List.of(),
-				QuorumObserver.NONE);
+				new EventLoop(this::runUnlessBlocked, this::schedule, () -> 0), new Random(1), callbacks::execute,
+				List.of(), QuorumObserver.NONE);
 		// no regular checks of the master
 		this.scheduled.clear();
 		this.delays.clear();

@@ -45,6 +45,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedClient implements Clocks, Timer {
 
+	private static final long NANOS_PER_TASK = 50_000;
+
 	private static final long MILLIS = SimulatedWorld.MILLIS;
 
 	/** A lock whose acquire arrived twice may remain until its lease expires. */
@@ -110,6 +112,8 @@ final class SimulatedClient implements Clocks, Timer {
 
 	private boolean wallClockReadLast;
 
+	private long taskNanos;
+
 	private boolean runs;
 
 	private int running;
@@ -130,8 +134,8 @@ final class SimulatedClient implements Clocks, Timer {
 					!simulation.setting().hasFaults(), bug))
 			.toList();
 		this.frozenClocks = new FrozenClocks(this.nodes);
-		Quorum right = Quorum.of(this.nodes, Habits.settings(this.distance), this, new EventLoop(Runnable::run, this),
-				QuorumObserver.NONE);
+		Quorum right = Quorum.of(this.nodes, Habits.settings(this.distance), this,
+				new EventLoop(Runnable::run, this, this::taskClock), QuorumObserver.NONE);
 		this.limiter = right.limiter();
 		SteadyClocks clocks = (bug == PlantedBug.NO_VALIDITY_CHECK) ? new SteadyClocks(new StoppedClocks(0, 0))
 				: right.clocks();
@@ -139,6 +143,12 @@ final class SimulatedClient implements Clocks, Timer {
 				right.limiter(), right.acquisitionLogger(), right.renewalLogger(), right.releaseLogger());
 		this.locks = new QuorumLocks(quorum, "process-" + number, new Random(world.random.nextLong()), Runnable::run,
 				List.of(listener()), QuorumObserver.NONE);
+	}
+
+	// tasks take no virtual time, so their time slices would otherwise never end
+	private long taskClock() {
+		this.taskNanos += NANOS_PER_TASK;
+		return this.taskNanos;
 	}
 
 	private int majority(@Nullable PlantedBug bug) {

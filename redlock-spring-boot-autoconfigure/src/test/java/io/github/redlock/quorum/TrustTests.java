@@ -114,8 +114,8 @@ class TrustTests {
 					new Class<?>[] { LockNode.class }, this);
 			this.locks = new QuorumLocks(List.of(master),
 					new QuorumSettings(Duration.ofMillis(1), Duration.ofMillis(1), Duration.ofMillis(1), LONGEST), this,
-					new EventLoop(Runnable::run, (task, delay) -> Timer.Cancellable.NONE), this.random, Runnable::run,
-					List.of(), QuorumObserver.NONE);
+					new EventLoop(Runnable::run, (task, delay) -> Timer.Cancellable.NONE, () -> 0), this.random,
+					Runnable::run, List.of(), QuorumObserver.NONE);
 		}
 
 		private long run() {

@@ -348,8 +348,8 @@ class BasicsTests extends TwoInstances {
 				Duration.ofMillis(500), Duration.ofMinutes(1));
 		assertThatIllegalArgumentException()
 			.isThrownBy(() -> new QuorumLocks(List.of(), settings, Clocks.system(),
-					new EventLoop(Runnable::run, (task, delay) -> Timer.Cancellable.NONE), new Random(), Runnable::run,
-					List.of(), QuorumObserver.NONE))
+					new EventLoop(Runnable::run, (task, delay) -> Timer.Cancellable.NONE, () -> 0), new Random(),
+					Runnable::run, List.of(), QuorumObserver.NONE))
 			.withMessageContaining("'nodes'");
 	}
 

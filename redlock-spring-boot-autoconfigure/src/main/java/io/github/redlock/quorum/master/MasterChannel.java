@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * Sends requests to one master, with flow control. Two messages may be unanswered, or
  * more for a distant master ({@link CongestionControl}). Further requests wait here and
  * are then sent in one message, as in the group commit of a database. Their
- * {@link Priority} decides which are sent first.
+ * {@link Priority} decides which are sent first. While the {@link OverdueMessages} have
+ * too many keys, only urgent requests are sent.
  * <p>
  * The node timeout of a message begins when the master can work on it: when it is sent,
  * or when the message before it is answered. Pauses of this process do not count
@@ -53,9 +54,6 @@ final class MasterChannel {
 
 	/** Divides the node timeout into the intervals at which timeouts are checked. */
 	private static final int CHECKS_PER_TIMEOUT = 5;
-
-	/** Far longer than the latency of any master that keeps up. */
-	private static final Duration MAX_BACKLOG = Duration.ofSeconds(10);
 
 	private final LockNode node;
 
@@ -78,8 +76,7 @@ final class MasterChannel {
 
 	private final Deque<Message> unanswered = new ArrayDeque<>();
 
-	/** The messages that have timed out, but may still be executed. */
-	private final Deque<Overdue> overdue = new ArrayDeque<>();
+	private final OverdueMessages overdue = new OverdueMessages();
 
 	private boolean unlimited;
 
@@ -138,11 +135,10 @@ final class MasterChannel {
 	}
 
 	/**
-	 * Return whether the master falls further and further behind. Messages that time out
-	 * make room in the window, so the window does not limit them.
+	 * Return whether the master falls further and further behind.
 	 */
 	boolean isBacklogged() {
-		return !this.overdue.isEmpty() && this.clocks.nanoTime() - this.overdue.peek().since > MAX_BACKLOG.toNanos();
+		return this.overdue.areTooOld(this.clocks.nanoTime());
 	}
 
 	/**
@@ -150,9 +146,10 @@ final class MasterChannel {
 	 * @param sent when its request was sent, by the monotonic clock
 	 */
 	void acknowledge(long sent) {
-		while (!this.overdue.isEmpty() && this.overdue.peek().sent - sent <= 0) {
-			this.overdue.remove();
+		if (sendsOnlyUrgentRequests()) {
+			scheduleFlush();
 		}
+		this.overdue.removeSentUntil(sent);
 	}
 
 	/**
@@ -199,7 +196,15 @@ final class MasterChannel {
 		}
 	}
 
+	// the clock of each master is polled with urgent requests, so an answer will end this
+	private boolean sendsOnlyUrgentRequests() {
+		return this.overdue.haveTooManyKeys() && !this.unlimited;
+	}
+
 	private boolean isWindowOpen() {
+		if (sendsOnlyUrgentRequests() && this.waiting.of(Priority.URGENT).isEmpty()) {
+			return false;
+		}
 		int keys = 0;
 		for (Message message : this.unanswered) {
 			keys += message.fullOfUrgent ? 0 : message.keys;
@@ -210,7 +215,7 @@ final class MasterChannel {
 	private Message nextMessage(long now) {
 		boolean fullOfUrgent = this.waiting.hasFullUrgentMessage();
 		int size = this.unlimited ? RequestQueue.MAX_KEYS_PER_MESSAGE : this.congestion.nonUrgentKeyLimit();
-		return new Message(this.waiting.takeMessage(size), fullOfUrgent, now);
+		return new Message(this.waiting.takeMessage(sendsOnlyUrgentRequests() ? 0 : size), fullOfUrgent, now);
 	}
 
 	private void completed(Message message, boolean answered) {
@@ -250,7 +255,7 @@ final class MasterChannel {
 		while (timeLeftAtLastCheck() <= 0) {
 			Message late = this.unanswered.remove();
 			this.congestion.late(late.awakeAtSending, this.awakeClock.at(now));
-			this.overdue.add(new Overdue(late.sent, now));
+			this.overdue.add(late.keys, late.sent, now);
 			this.listener.missed();
 			late.timeOut();
 		}
@@ -275,10 +280,6 @@ final class MasterChannel {
 		 * Called when a message was not answered in time.
 		 */
 		void missed();
-
-	}
-
-	private record Overdue(long sent, long since) {
 
 	}
 

@@ -39,6 +39,12 @@ public final class Announcements {
 
 	private static final int MAX_FOREIGN_HOLDERS = 1000;
 
+	/**
+	 * For how many keys a caller subscribes to releases. Subscriptions bypass flow
+	 * control, so it polls for further ones.
+	 */
+	private static final int MAX_SUBSCRIBED_KEYS = 16;
+
 	private final Quorum quorum;
 
 	private final String process;
@@ -82,8 +88,12 @@ public final class Announcements {
 		this.subscribed = true;
 	}
 
+	// a task for each caller, since thousands may be waiting
 	private void mayHaveMissed(Master master) {
-		List.copyOf(this.recipients.values()).forEach((recipient) -> recipient.markReady(master));
+		this.recipients.values()
+			.stream()
+			.distinct()
+			.forEach((recipient) -> this.quorum.loop().executeForCaller(() -> recipient.markReady(master)));
 	}
 
 	private void announced(Master master, String key, int ahead) {
@@ -91,9 +101,10 @@ public final class Announcements {
 	}
 
 	Timer.Cancellable subscribeToReleases(List<String> keys, Consumer<Master> mayBeFree) {
+		List<String> firstKeys = keys.stream().limit(MAX_SUBSCRIBED_KEYS).toList();
 		List<Timer.Cancellable> subscriptions = this.quorum.masters()
 			.stream()
-			.map((master) -> master.subscribeToReleases(keys, () -> mayBeFree.accept(master)))
+			.map((master) -> master.subscribeToReleases(firstKeys, () -> mayBeFree.accept(master)))
 			.toList();
 		return () -> subscriptions.forEach(Timer.Cancellable::cancel);
 	}

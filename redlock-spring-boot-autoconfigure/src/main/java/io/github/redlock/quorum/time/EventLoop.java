@@ -25,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.github.redlock.support.Futures;
@@ -34,17 +35,21 @@ import org.jspecify.annotations.Nullable;
  * Runs the tasks of the engine one after the other, so that its state needs no locks.
  * Calls, replies and timeouts all arrive here as tasks. A task never runs inside another
  * one, and must not block. Thread-safe.
+ * <p>
+ * A burst of callers must not delay renewals and replies. A {@link Throttle} therefore
+ * limits how many of their tasks are ahead of another one, and a {@link TimeSlicer} how
+ * long these take.
  */
 public final class EventLoop implements Executor, Timer {
 
 	private static final Logger logger = System.getLogger(EventLoop.class.getName());
 
-	/** After so many tasks, the thread may do other work, such as reading replies. */
+	/** A turn ends after so many tasks or one time slice, so that replies are read. */
 	private static final int MAX_TASKS_IN_A_ROW = 256;
 
 	private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
-	private final Throttle throttle = new Throttle(this);
+	private final Throttle throttle = new Throttle((task) -> execute(inSlice(task)));
 
 	private final AtomicBoolean running = new AtomicBoolean();
 
@@ -52,15 +57,22 @@ public final class EventLoop implements Executor, Timer {
 
 	private final Timer timer;
 
+	private final LongSupplier nanoTime;
+
+	private final TimeSlicer slicer;
+
 	/**
 	 * Create a loop.
 	 * @param thread lends its thread to the loop for one turn at a time; with Redis, it
 	 * is the thread of all connections
 	 * @param timer measures the delays, on any thread
+	 * @param nanoTime the monotonic clock, which measures how long tasks take
 	 */
-	public EventLoop(Executor thread, Timer timer) {
+	public EventLoop(Executor thread, Timer timer, LongSupplier nanoTime) {
 		this.thread = thread;
 		this.timer = timer;
+		this.nanoTime = nanoTime;
+		this.slicer = new TimeSlicer(this, nanoTime);
 	}
 
 	@Override
@@ -71,7 +83,7 @@ public final class EventLoop implements Executor, Timer {
 
 	/**
 	 * Run a task for a caller that does not hold its lock yet. If thousands of callers
-	 * arrive, retry or give up at once, a {@link Throttle} lets other tasks overtake.
+	 * arrive, retry or give up at once, other tasks overtake them.
 	 */
 	public void executeForCaller(Runnable task) {
 		this.throttle.executeForCaller(task);
@@ -122,7 +134,11 @@ public final class EventLoop implements Executor, Timer {
 	 * after the replies that have arrived, which may cancel it.
 	 */
 	public Cancellable scheduleForCaller(Runnable task, Duration delay) {
-		return schedule(task, delay, (due) -> executeForCaller(() -> executeAfterReplies(due)));
+		return schedule(task, delay, (due) -> executeForCaller(() -> executeAfterReplies(inSlice(due))));
+	}
+
+	private Runnable inSlice(Runnable task) {
+		return () -> this.slicer.runOrDefer(task);
 	}
 
 	// The thread reads its connections between two turns. The first turn may have begun
@@ -167,8 +183,12 @@ public final class EventLoop implements Executor, Timer {
 
 	private void runTasks() {
 		try {
+			long start = this.nanoTime.getAsLong();
 			for (int i = 0; i < MAX_TASKS_IN_A_ROW && !this.tasks.isEmpty(); i++) {
 				this.tasks.remove().run();
+				if (this.nanoTime.getAsLong() - start >= TimeSlicer.SLICE_NANOS) {
+					break;
+				}
 			}
 		}
 		catch (RuntimeException | Error ex) {

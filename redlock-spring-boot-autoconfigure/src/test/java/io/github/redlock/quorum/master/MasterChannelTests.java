@@ -47,7 +47,7 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 
 	private static final Duration LEASE = Duration.ofSeconds(10);
 
-	private final EventLoop loop = new EventLoop(Runnable::run, this);
+	private final EventLoop loop = new EventLoop(Runnable::run, this, () -> 0);
 
 	private final MasterChannel channel = new MasterChannel(
 			(LockNode) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] { LockNode.class }, this),
@@ -140,6 +140,27 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 		assertThat(this.channel.isBacklogged()).isTrue();
 		this.channel.acknowledge(nanoTime());
 		assertThat(this.channel.isBacklogged()).isFalse();
+	}
+
+	@Test
+	void sendsOnlyUrgentRequestsWhileManyKeysAreOverdue() {
+		send("many keys", 1000);
+		pass(70);
+		send("a");
+		release(1);
+		sendFirst("renewal");
+		assertThat(this.messages).containsExactly(List.of("many keys"), List.of("renewal"));
+		this.loop.execute(() -> this.channel.acknowledge(nanoTime()));
+		assertThat(this.messages).hasSize(3).last().isEqualTo(List.of("release", "a"));
+	}
+
+	@Test
+	void drainsEvenIfManyKeysAreOverdue() {
+		send("many keys", 1000);
+		pass(70);
+		release(1);
+		this.loop.execute(this.channel::sendWithoutLimit);
+		assertThat(this.messages).containsExactly(List.of("many keys"), List.of("release"));
 	}
 
 	@Test

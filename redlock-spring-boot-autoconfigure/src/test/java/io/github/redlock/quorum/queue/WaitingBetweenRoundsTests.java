@@ -288,6 +288,20 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	@Test
+	void subscribesToTheReleasesOfFewKeys() {
+		withManyKeys().awaitTurn(LONG, List.of(), true);
+		assertThat(this.nodes).allSatisfy((node) -> assertThat(node.subscribedKeys).isEqualTo(16));
+	}
+
+	@Test
+	void aNewSubscriptionNotifiesACallerOnceForAllOfItsKeys() {
+		withManyKeys().awaitTurn(LONG, List.of(), false);
+		subscribe(0);
+		subscribe(1);
+		assertThat(this.announced).isOne();
+	}
+
+	@Test
 	void pausesAfterABatchIfItHasMetAForeignHolder() {
 		meetForeignHolder();
 		rejoin();
@@ -412,6 +426,15 @@ class WaitingBetweenRoundsTests implements Clocks {
 		return this.pauses.get(this.pauses.size() - 1);
 	}
 
+	private RetrySchedule withManyKeys() {
+		List<String> keys = IntStream.range(0, 1000).mapToObj((i) -> "key:" + i).toList();
+		RetrySchedule schedule = new RetrySchedule(this.quorum, this.announcements, new Random(1), keys,
+				() -> this.asked++, () -> this.announced++);
+		schedule.begin();
+		schedule.roundBegins();
+		return schedule;
+	}
+
 	private void subscribeAll() {
 		IntStream.range(0, this.nodes.size()).forEach(this::subscribe);
 	}
@@ -443,7 +466,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 			return () -> this.timeouts.remove(task);
 		};
 		List<LockNode> masters = this.nodes.stream().map(AnnouncingNode::proxy).toList();
-		return Quorum.of(masters, settings, this, new EventLoop(Runnable::run, timer), QuorumObserver.NONE);
+		return Quorum.of(masters, settings, this, new EventLoop(Runnable::run, timer, () -> 0), QuorumObserver.NONE);
 	}
 
 	@Override
@@ -466,6 +489,8 @@ class WaitingBetweenRoundsTests implements Clocks {
 
 		private final CompletableFuture<Integer> ahead = new CompletableFuture<>();
 
+		private int subscribedKeys;
+
 		private LockNode proxy() {
 			return (LockNode) Proxy.newProxyInstance(LockNode.class.getClassLoader(), new Class<?>[] { LockNode.class },
 					this);
@@ -480,6 +505,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 				return null;
 			}
 			if (method.getName().equals("subscribeToReleases")) {
+				this.subscribedKeys += ((List<?>) arguments[0]).size();
 				this.releaseListeners.add((Runnable) arguments[1]);
 				return (Timer.Cancellable) () -> this.releaseListeners.remove((Runnable) arguments[1]);
 			}

@@ -86,7 +86,7 @@ final class RecordingMaster implements InvocationHandler {
 	 */
 	static Quorum quorum(List<RecordingMaster> masters, QuorumSettings settings, Clocks clocks, Timer timer) {
 		return Quorum.of(masters.stream().map(RecordingMaster::node).toList(), settings, clocks,
-				new EventLoop(Runnable::run, timer), QuorumObserver.NONE);
+				new EventLoop(Runnable::run, timer, () -> 0), QuorumObserver.NONE);
 	}
 
 	static void inspect(Quorum quorum, int index) {

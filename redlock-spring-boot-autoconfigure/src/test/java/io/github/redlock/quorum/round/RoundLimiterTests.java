@@ -38,7 +38,7 @@ class RoundLimiterTests implements Clocks, Timer {
 
 	private static final Duration WAIT_TIME = Duration.ofSeconds(5);
 
-	private final EventLoop loop = new EventLoop(Runnable::run, this);
+	private final EventLoop loop = new EventLoop(Runnable::run, this, () -> 0);
 
 	private final RoundLimiter limiter = new RoundLimiter(Duration.ofMillis(50), this, this.loop);
 

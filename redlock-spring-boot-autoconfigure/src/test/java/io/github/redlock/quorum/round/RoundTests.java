@@ -79,7 +79,7 @@ class RoundTests implements Clocks {
 	/** How far the clocks of this process are ahead of those of the system. */
 	private Duration skipped = Duration.ZERO;
 
-	private final EventLoop loop = new EventLoop(Runnable::run, this::never);
+	private final EventLoop loop = new EventLoop(Runnable::run, this::never, () -> 0);
 
 	private final Quorum quorum = quorum(List.of(this.master));
 

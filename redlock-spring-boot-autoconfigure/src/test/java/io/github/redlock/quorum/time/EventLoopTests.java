@@ -48,11 +48,13 @@ class EventLoopTests {
 	private final EventLoop loop = new EventLoop(this.thread::add, (task, delay) -> {
 		this.timeouts.add(task);
 		return Timer.Cancellable.NONE;
-	});
+	}, () -> this.nanos);
 
 	private final List<String> ran = new ArrayList<>();
 
 	private int count;
+
+	private long nanos;
 
 	@Test
 	void noTaskRunsInsideAnother() {
@@ -68,7 +70,7 @@ class EventLoopTests {
 	void tasksOfManyThreadsRunOneAtATime() throws Exception {
 		ExecutorService threads = Executors.newCachedThreadPool();
 		try {
-			EventLoop shared = new EventLoop(threads, this.loop);
+			EventLoop shared = new EventLoop(threads, this.loop, System::nanoTime);
 			IntStream.range(0, 200_000).parallel().forEach((i) -> {
 				Executor submit = (i % 2 == 0) ? shared : shared::executeForCaller;
 				submit.execute(() -> this.count++);
@@ -116,6 +118,49 @@ class EventLoopTests {
 		runThread();
 		assertThat(this.ran).hasSize(101_001).last().isEqualTo("caller");
 		assertThat(this.ran.indexOf("renewal")).isLessThan(1000);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "call", "timeout", "release" })
+	void slowTasksOfCallersDoNotDelayOtherTasks(String kind) {
+		List<String> names = IntStream.range(0, 500).mapToObj((i) -> kind + i).toList();
+		for (String name : names) {
+			switch (kind) {
+				case "call" -> this.loop.executeForCaller(slow(name));
+				case "timeout" -> this.loop.scheduleForCaller(slow(name), Duration.ZERO);
+				default -> this.loop.submitRelease(() -> CompletableFuture.runAsync(slow(name), Runnable::run));
+			}
+		}
+		this.timeouts.forEach(Runnable::run);
+		while (this.ran.isEmpty()) {
+			this.thread.remove().run();
+		}
+		this.thread.add(() -> this.loop.execute(() -> this.ran.add("reply")));
+		runThread();
+		assertThat(this.ran.indexOf("reply")).isBetween(1, 10);
+		assertThat(this.ran).filteredOn(names::contains).isEqualTo(names);
+	}
+
+	@Test
+	void aDeferredCallerDoesNotOvertakeEarlierTasks() {
+		IntStream.range(0, 3).forEach((i) -> this.loop.executeForCaller(slow("slow")));
+		this.loop.execute(() -> {
+			this.loop.execute(() -> this.ran.add("loss"));
+			this.loop.executeForCaller(() -> this.ran.add("caller"));
+		});
+		runThread();
+		assertThat(this.ran).containsExactly("slow", "slow", "slow", "loss", "caller");
+	}
+
+	@Test
+	void deferredCallersContinueAfterAnError() {
+		IntStream.range(0, 2).forEach((i) -> this.loop.executeForCaller(slow("slow")));
+		this.loop.executeForCaller(() -> {
+			throw new StackOverflowError("expected");
+		});
+		this.loop.executeForCaller(() -> this.ran.add("next"));
+		runThread();
+		assertThat(this.ran).containsExactly("slow", "slow", "next");
 	}
 
 	@Test
@@ -175,11 +220,18 @@ class EventLoopTests {
 				throw new RejectedExecutionException();
 			}
 			task.run();
-		}, this.loop);
+		}, this.loop, () -> this.nanos);
 		assertThatExceptionOfType(RejectedExecutionException.class)
 			.isThrownBy(() -> refused.execute(() -> this.ran.add("first")));
 		refused.execute(() -> this.ran.add("second"));
 		assertThat(this.ran).containsExactly("first", "second");
+	}
+
+	private Runnable slow(String name) {
+		return () -> {
+			this.nanos += TimeSlicer.SLICE_NANOS / 2;
+			this.ran.add(name);
+		};
 	}
 
 	private void repeat() {

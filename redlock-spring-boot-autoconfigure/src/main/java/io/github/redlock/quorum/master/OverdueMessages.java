@@ -1,0 +1,63 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.quorum.master;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+
+/**
+ * The messages of a {@link MasterChannel} that have timed out. They leave its window,
+ * since they may be lost. But the master may still have to execute them before any
+ * renewal, so their size and their age are limited. Times are by the monotonic clock.
+ */
+final class OverdueMessages {
+
+	/** Several full windows: ordinary messages shrink before they reach it. */
+	private static final int MAX_KEYS = 8 * RequestQueue.MAX_KEYS_PER_MESSAGE;
+
+	/** Far longer than the latency of any master that keeps up. */
+	private static final Duration MAX_AGE = Duration.ofSeconds(10);
+
+	private final Queue<Overdue> messages = new ArrayDeque<>();
+
+	private long keys;
+
+	void add(int keys, long sent, long now) {
+		this.messages.add(new Overdue(keys, sent, now));
+		this.keys += keys;
+	}
+
+	void removeSentUntil(long sent) {
+		while (!this.messages.isEmpty() && this.messages.peek().sent - sent <= 0) {
+			this.keys -= this.messages.remove().keys;
+		}
+	}
+
+	boolean haveTooManyKeys() {
+		return this.keys > MAX_KEYS;
+	}
+
+	boolean areTooOld(long now) {
+		return !this.messages.isEmpty() && now - this.messages.peek().since > MAX_AGE.toNanos();
+	}
+
+	private record Overdue(int keys, long sent, long since) {
+
+	}
+
+}
