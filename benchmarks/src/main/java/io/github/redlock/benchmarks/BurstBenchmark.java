@@ -48,36 +48,46 @@ public final class BurstBenchmark {
 
 	private final int callers;
 
-	private BurstBenchmark(RedLockClient client, int callers) {
+	private final int keys;
+
+	private BurstBenchmark(RedLockClient client, int callers, int keys) {
 		this.client = client;
 		this.callers = callers;
+		this.keys = keys;
 	}
 
 	/**
 	 * Run the benchmark and print the results.
-	 * @param args the number of callers, 20,000 by default
+	 * @param args the number of callers, 20,000 by default, and the number of keys of
+	 * each one that cancels or waits, 1 by default
 	 * @throws Exception if it cannot be run
 	 */
 	public static void main(String[] args) throws Exception {
 		int callers = (args.length > 0) ? Integer.parseInt(args[0]) : 20_000;
+		int keys = (args.length > 1) ? Integer.parseInt(args[1]) : 1;
 		try (RedisMasters masters = RedisMasters.start(3);
 				RedLockPeer peer = new RedLockPeer(masters);
 				RedLockPeer other = new RedLockPeer(masters)) {
-			new BurstBenchmark(peer.client(), callers).run(other.client());
+			new BurstBenchmark(peer.client(), callers, keys).run(other.client());
 		}
 	}
 
 	private void run(RedLockClient other) throws InterruptedException {
+		// a single key each, since the masters cannot renew any number of keys
 		measure("acquire, then release", () -> release(acquireAll(this.client)));
 		measure("cancel", this::cancelAll);
 		List<Lease> held = acquireAll(other);
-		measure("wait for one held key", () -> waitUntilTimeout((i) -> "key:0"));
-		measure("wait for many held keys", () -> waitUntilTimeout((i) -> "key:" + i));
+		measure("wait for one held key", () -> waitUntilTimeout((i) -> keysOf("key:0")));
+		measure("wait for many held keys", () -> waitUntilTimeout((i) -> keysOf("key:" + i)));
 		release(held);
 	}
 
+	private List<String> keysOf(String first) {
+		return IntStream.range(0, this.keys).mapToObj((i) -> (i == 0) ? first : first + ":" + i).toList();
+	}
+
 	private List<Lease> acquireAll(RedLockClient by) {
-		return request(by, (i) -> "key:" + i, LONG_WAIT).stream().map(CompletableFuture::join).toList();
+		return request(by, (i) -> List.of("key:" + i), LONG_WAIT).stream().map(CompletableFuture::join).toList();
 	}
 
 	private static void release(List<Lease> leases) {
@@ -85,23 +95,23 @@ public final class BurstBenchmark {
 	}
 
 	private void cancelAll() {
-		release(request(this.client, (i) -> "cancelled:" + i, LONG_WAIT).stream()
+		release(request(this.client, (i) -> keysOf("cancelled:" + i), LONG_WAIT).stream()
 			.filter((request) -> !request.cancel(false))
 			.map(CompletableFuture::join)
 			.toList());
 	}
 
-	private void waitUntilTimeout(IntFunction<String> key) {
-		for (CompletableFuture<Lease> request : request(this.client, key, SHORT_WAIT)) {
+	private void waitUntilTimeout(IntFunction<List<String>> keys) {
+		for (CompletableFuture<Lease> request : request(this.client, keys, SHORT_WAIT)) {
 			if (request.handle((lease, failure) -> failure == null).join()) {
 				throw new IllegalStateException("A lock was granted although another client holds it");
 			}
 		}
 	}
 
-	private List<CompletableFuture<Lease>> request(RedLockClient by, IntFunction<String> key, Duration waitFor) {
+	private List<CompletableFuture<Lease>> request(RedLockClient by, IntFunction<List<String>> keys, Duration waitFor) {
 		return IntStream.range(0, this.callers)
-			.mapToObj((i) -> by.lock(key.apply(i)).waitFor(waitFor).acquireAsync())
+			.mapToObj((i) -> by.lock(keys.apply(i)).waitFor(waitFor).acquireAsync())
 			.toList();
 	}
 
