@@ -313,7 +313,7 @@ final class Acquisition implements Contender.Caller {
 		}
 		// both in this task, so that they can share a message
 		CompletableFuture<Void> released = release.get();
-		successor.queueOnMastersAfter(released);
+		successor.rejoinQueuesOfMasters(released);
 		return released;
 	}
 
@@ -323,10 +323,10 @@ final class Acquisition implements Contender.Caller {
 		return this.held != null;
 	}
 
-	private void queueOnMastersAfter(CompletableFuture<Void> released) {
+	private void rejoinQueuesOfMasters(CompletableFuture<Void> released) {
 		// the attempt to continue the batch may have thrown
 		if (!this.doneWaiting) {
-			runOrFail(() -> this.contender.beginAfter(released));
+			runOrFail(() -> this.contender.rejoinQueues(released));
 		}
 	}
 

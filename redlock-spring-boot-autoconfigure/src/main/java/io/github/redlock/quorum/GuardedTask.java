@@ -190,7 +190,8 @@ final class GuardedTask {
 		this.cancellation.thenRun(() -> {
 			LeaseLostException lost = lost();
 			CompletableFuture<Void> closed = this.missing.isEmpty() ? Futures.done() : this.leases.get(0).closeAsync();
-			Futures.onComplete(closed, (released, noThread) -> {
+			// a failure to close must not replace the outcome of the task
+			Futures.onComplete(closed, (released, closeFailure) -> {
 				if (failure != null && lost != null) {
 					addLoss(Futures.unwrap(failure), lost);
 				}

@@ -312,26 +312,28 @@ final class LeaseKeeper {
 	}
 
 	private CompletableFuture<Void> releaseNow(Duration minimum) {
-		if (this.released != null) {
-			return this.released;
+		if (this.released == null) {
+			// set first, so that a release that throws is not repeated
+			this.released = Futures.done();
+			// only a copy times out, so that the result of a slow release is still logged
+			this.released = retainPassOnOrRelease(minimum).copy();
+			completeWithin(this.quorum.callTimeout(), this.released);
 		}
-		this.released = Futures.done();
+		return this.released;
+	}
+
+	private CompletableFuture<Void> retainPassOnOrRelease(Duration minimum) {
 		if (minimum.compareTo(Duration.ZERO) > 0) {
 			retainFor(minimum);
+			return Futures.done();
 		}
-		else if (this.lease.isLost()) {
+		if (this.lease.isLost()) {
 			// the thread that has noticed the loss may not have submitted this yet
 			lost();
-			this.released = CompletableFuture.allOf(this.round.release());
+			return CompletableFuture.allOf(this.round.release());
 		}
-		else {
-			stop();
-			this.released = this.caller.passOnOrRelease(this.lease.grant(), this::releaseOnMasters);
-		}
-		// only a copy times out, so that the result of a slow release is still logged
-		this.released = this.released.copy();
-		completeWithin(this.quorum.callTimeout(), this.released);
-		return this.released;
+		stop();
+		return this.caller.passOnOrRelease(this.lease.grant(), this::releaseOnMasters);
 	}
 
 	private void completeWithin(Duration limit, CompletableFuture<Void> future) {

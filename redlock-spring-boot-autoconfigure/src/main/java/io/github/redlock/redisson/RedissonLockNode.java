@@ -102,10 +102,10 @@ final class RedissonLockNode implements LockNode {
 	private final ReplyOrder replyOrder = new ReplyOrder();
 
 	/**
-	 * The call to which a thread is adding operations. A thread-local variable would be
-	 * slower.
+	 * Collects the operations while {@link #batch} runs on the event loop. Other threads
+	 * may call this node meanwhile, and send theirs alone.
 	 */
-	private volatile @Nullable ScriptCall openCall;
+	private volatile @Nullable ScriptCall openBatch;
 
 	RedissonLockNode(MasterConnection connection, RedissonSettings settings) {
 		this.connection = connection;
@@ -144,12 +144,12 @@ final class RedissonLockNode implements LockNode {
 	@Override
 	public void batch(Runnable operations) {
 		ScriptCall call = new ScriptCall();
-		this.openCall = call;
+		this.openBatch = call;
 		try {
 			operations.run();
 		}
 		finally {
-			this.openCall = null;
+			this.openBatch = null;
 		}
 		if (call.size() > 0) {
 			send(call);
@@ -305,14 +305,20 @@ final class RedissonLockNode implements LockNode {
 	}
 
 	private <R> CompletionStage<R> execute(LockOperation<R> operation) {
-		ScriptCall call = this.openCall;
-		if (call != null && call.isComposedByCurrentThread()) {
+		ScriptCall call = batchOfCurrentThread();
+		if (call != null) {
 			return call.add(operation);
 		}
 		ScriptCall single = new ScriptCall();
 		CompletionStage<R> reply = single.add(operation);
 		send(single);
 		return reply;
+	}
+
+	// a thread-local variable would be slower
+	private @Nullable ScriptCall batchOfCurrentThread() {
+		ScriptCall call = this.openBatch;
+		return (call != null && call.isComposedByCurrentThread()) ? call : null;
 	}
 
 	private void send(ScriptCall call) {
@@ -396,8 +402,8 @@ final class RedissonLockNode implements LockNode {
 				(sender) -> script.<R>evaluate(sender, scriptKeys, List.of(arguments))
 					.thenCompose((reply) -> inOrder(sender, reply)))
 			.exceptionallyCompose((failure) -> CompletableFuture.failedStage(failed(failure)));
-		ScriptCall call = this.openCall;
-		return (call != null && call.isComposedByCurrentThread()) ? call.thenSend(command) : command.get();
+		ScriptCall call = batchOfCurrentThread();
+		return (call != null) ? call.thenSend(command) : command.get();
 	}
 
 	private <R> CompletionStage<R> inOrder(LockScript.Sender sender, R reply) {

@@ -84,12 +84,13 @@ public final class Contender {
 	 * @param release completes when the release is confirmed or has failed; only
 	 * {@link #hurryFirstRound()} waits for it
 	 */
-	public void beginAfter(CompletableFuture<?> release) {
-		this.retries.beginAfter(release, newRequest(1), this.caller.timeLeft());
+	public void rejoinQueues(CompletableFuture<?> release) {
+		this.retries.rejoinQueues(release, newRequest(1), this.caller.timeLeft());
 	}
 
 	/**
-	 * Cut short the wait that {@link #beginAfter} has begun, to learn who holds the lock.
+	 * Cut short the wait that {@link #rejoinQueues} has begun, to learn who holds the
+	 * lock.
 	 */
 	public void hurryFirstRound() {
 		this.retries.hurryFirstRound();

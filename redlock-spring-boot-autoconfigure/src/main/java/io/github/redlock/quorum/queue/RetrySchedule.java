@@ -138,7 +138,7 @@ final class RetrySchedule {
 	 * @param release completes when the release is confirmed or has failed
 	 * @param longest the maximum wait before the round
 	 */
-	void beginAfter(CompletableFuture<?> release, LockRequest request, Duration longest) {
+	void rejoinQueues(CompletableFuture<?> release, LockRequest request, Duration longest) {
 		this.announcements.register(this.keys, this);
 		setDeadline(POLL_INTERVAL);
 		this.joinRequests = this.quorum.masters()

@@ -66,7 +66,8 @@
  * names the same holder. Their limit suffices to resolve a split vote, and to evict
  * crashed processes. Otherwise, all contenders could fail on a free lock.
  * <li>A <b>foreign holder</b>, such as Redisson, ignores the queue. A caller that waits
- * for one listens to all releases. Its process then pauses after each batch.
+ * for one listens to the releases of its first 16 keys. Its process then pauses after
+ * each batch.
  * </ul>
  * Round, owner, lease and fencing token are needed for any lock, contended or not. They
  * are explained in {@link io.github.redlock.quorum}.

@@ -359,7 +359,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	private void rejoin(Duration longest) {
-		schedule().beginAfter(new CompletableFuture<>(), new LockRequest(KEYS, "this", LONG).withTicket(1), longest);
+		schedule().rejoinQueues(new CompletableFuture<>(), new LockRequest(KEYS, "this", LONG).withTicket(1), longest);
 	}
 
 	@Test
