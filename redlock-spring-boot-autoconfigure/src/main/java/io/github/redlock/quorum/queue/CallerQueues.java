@@ -38,7 +38,10 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 
 	private final Map<String, Set<C>> queues = new HashMap<>();
 
+	private final Set<C> callers = new LinkedHashSet<>();
+
 	public void enter(C caller) {
+		this.callers.add(caller);
 		caller.keys()
 			.forEach((key) -> this.queues.computeIfAbsent(key, (absent) -> new LinkedHashSet<>(2)).add(caller));
 	}
@@ -49,6 +52,7 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 	 * @return those that are now the first in all of their queues instead
 	 */
 	public Set<C> leave(C caller) {
+		this.callers.remove(caller);
 		Set<C> next = new LinkedHashSet<>();
 		for (String key : caller.keys()) {
 			boolean wasFirst = (at(key, 0) == caller);
@@ -88,8 +92,11 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 		return Optional.ofNullable(at(key, 0));
 	}
 
+	/**
+	 * Return all callers, in the order of their arrival.
+	 */
 	public Stream<C> all() {
-		return this.queues.values().stream().flatMap(Set::stream).distinct();
+		return this.callers.stream();
 	}
 
 	private @Nullable C at(String key, int position) {
