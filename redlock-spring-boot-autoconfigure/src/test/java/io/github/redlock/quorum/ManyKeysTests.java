@@ -103,6 +103,22 @@ class ManyKeysTests {
 	}
 
 	@Test
+	void aLostRequestDoesNotHoldBackLaterOnes() {
+		this.world.loseNextAcquisition();
+		CompletableFuture<Lease> later = askOnceAfterManyKeysHaveTimedOut();
+		this.world.run(Duration.ofMillis(20));
+		assertThat(later).isCompleted();
+	}
+
+	@Test
+	void aMasterThatHangsDoesNotKeepLaterCallersWaiting() {
+		this.world.slowDownMaster(Duration.ofMinutes(1));
+		CompletableFuture<Lease> later = askOnceAfterManyKeysHaveTimedOut();
+		this.world.run(Duration.ofMillis(150));
+		assertThat(later).isCompletedExceptionally();
+	}
+
+	@Test
 	void otherTasksRunWhileTheWaitingCallersAreListed() {
 		waitForAnotherProcess();
 		IntStream.range(0, 9).forEach((i) -> this.process.acquireAsync(this.keys, PATIENT));
@@ -112,6 +128,14 @@ class ManyKeysTests {
 		this.keys.nextRead.thenRunAsync(() -> readsBeforeTask.set(this.keys.reads), this.world.loop(this.process));
 		assertThat(this.process.waiting()).hasSize(10);
 		assertThat(readsBeforeTask).hasValueBetween(1, this.keys.reads / 2);
+	}
+
+	private CompletableFuture<Lease> askOnceAfterManyKeysHaveTimedOut() {
+		LockOptions once = PATIENT.withWaitFor(Duration.ZERO);
+		CompletableFuture<Lease> many = this.process.acquireAsync(this.keys, once);
+		this.world.run(Duration.ofMillis(70));
+		assertThat(many).isCompletedExceptionally();
+		return this.process.acquireAsync(List.of("other"), once);
 	}
 
 	private CompletableFuture<Lease> waitForAnotherProcess() {

@@ -104,6 +104,8 @@ final class PausedWorld implements InvocationHandler, Clocks {
 
 	private boolean losesRenewals;
 
+	private boolean losesNextAcquisition;
+
 	private @Nullable LockTable crashedMaster;
 
 	private int requests;
@@ -324,6 +326,10 @@ final class PausedWorld implements InvocationHandler, Clocks {
 		this.jitter = longest.minus(shortest);
 	}
 
+	void loseNextAcquisition() {
+		this.losesNextAcquisition = true;
+	}
+
 	void loseRenewals(boolean lost) {
 		this.losesRenewals = lost;
 	}
@@ -438,6 +444,10 @@ final class PausedWorld implements InvocationHandler, Clocks {
 		if (method.getName().equals("batch")) {
 			long latency = this.shortestLatency.toNanos() + this.random.nextLong(this.jitter.toNanos() + 1);
 			this.busyUntil = Math.max(this.busyUntil, this.nanos + latency);
+		}
+		if (this.losesNextAcquisition && method.getName().equals("acquire")) {
+			this.losesNextAcquisition = false;
+			return new CompletableFuture<>();
 		}
 		Object result = execute(this.table, proxy, method, arguments);
 		if (this.timePerRequest.isZero() || !(result instanceof CompletionStage<?> answer)) {

@@ -51,7 +51,7 @@ public final class Master implements MasterChannel.Listener {
 	};
 
 	/** For requests that concern the master itself. They are outdated after a second. */
-	private static final LockRequest NO_LOCK = new LockRequest(List.of("checkup"), "", Duration.ofSeconds(1));
+	static final LockRequest NO_LOCK = new LockRequest(List.of("checkup"), "", Duration.ofSeconds(1));
 
 	private static final int MISSES_TO_SUSPEND = 3;
 

@@ -146,9 +146,6 @@ final class MasterChannel {
 	 * @param sent when its request was sent, by the monotonic clock
 	 */
 	void acknowledge(long sent) {
-		if (sendsOnlyUrgentRequests()) {
-			scheduleFlush();
-		}
 		this.overdue.removeSentUntil(sent);
 	}
 
@@ -194,11 +191,16 @@ final class MasterChannel {
 			scheduleCheck();
 			this.node.batch(() -> message.requests.forEach((request) -> request.send(message)));
 		}
+		scheduleCheck();
 	}
 
-	// the clock of each master is polled with urgent requests, so an answer will end this
 	private boolean sendsOnlyUrgentRequests() {
 		return this.overdue.haveTooManyKeys() && !this.unlimited;
+	}
+
+	// like the zero-window probe of TCP: the overdue messages may never be answered
+	private boolean needsProbe() {
+		return sendsOnlyUrgentRequests() && this.unanswered.isEmpty() && !this.waiting.isEmpty();
 	}
 
 	private boolean isWindowOpen() {
@@ -241,7 +243,7 @@ final class MasterChannel {
 	}
 
 	private void scheduleCheck() {
-		if (!this.unanswered.isEmpty() && !this.checkScheduled) {
+		if ((!this.unanswered.isEmpty() || needsProbe()) && !this.checkScheduled) {
 			long pause = Math.min(timeLeftAtLastCheck(), this.checkInterval);
 			this.loop.schedule(this::check, Duration.ofNanos(Math.max(0, pause)));
 			this.checkScheduled = true;
@@ -258,6 +260,10 @@ final class MasterChannel {
 			this.overdue.add(late.keys, late.sent, now);
 			this.listener.missed();
 			late.timeOut();
+		}
+		if (needsProbe()) {
+			send(Priority.URGENT, Master.NO_LOCK, this.node::ping, (pong, failure) -> {
+			});
 		}
 		this.awakeClock.tick(now);
 		scheduleCheck();

@@ -27,7 +27,7 @@ import java.util.Queue;
  */
 final class OverdueMessages {
 
-	/** Several full windows: ordinary messages shrink before they reach it. */
+	/** Several full windows, so that a short stall does not hold back small requests. */
 	private static final int MAX_KEYS = 8 * RequestQueue.MAX_KEYS_PER_MESSAGE;
 
 	/** Far longer than the latency of any master that keeps up. */

@@ -151,6 +151,7 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 		sendFirst("renewal");
 		assertThat(this.messages).containsExactly(List.of("many keys"), List.of("renewal"));
 		this.loop.execute(() -> this.channel.acknowledge(nanoTime()));
+		pass(10);
 		assertThat(this.messages).hasSize(3).last().isEqualTo(List.of("release", "a"));
 	}
 
