@@ -23,7 +23,8 @@ import java.util.Queue;
 /**
  * The messages of a {@link MasterChannel} that have timed out. They leave its window,
  * since they may be lost. But the master may still have to execute them before any
- * renewal, so their size and their age are limited. Times are by the monotonic clock.
+ * renewal, so the channel watches their size and their age. Times are by the monotonic
+ * clock.
  */
 final class OverdueMessages {
 

@@ -41,7 +41,7 @@ public final class Announcements {
 
 	/**
 	 * For how many keys a caller subscribes to releases. Subscriptions bypass flow
-	 * control, so it polls for further ones.
+	 * control, so it polls for further keys.
 	 */
 	private static final int MAX_SUBSCRIBED_KEYS = 16;
 

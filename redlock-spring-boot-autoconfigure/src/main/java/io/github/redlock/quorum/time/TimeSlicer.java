@@ -22,10 +22,10 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
- * Runs the tasks of callers in time slices, as a round-robin scheduler does. After each
- * slice, further ones wait until the {@link EventLoop} has run the tasks in its queue.
- * Counting tasks would not suffice: one for 1000 keys takes as long as hundreds of
- * others. Confined to the event loop.
+ * Runs the tasks of callers in time slices, without interrupting one. After each slice,
+ * further ones wait until the {@link EventLoop} has run the tasks in its queue. Counting
+ * tasks would not suffice: one for 1000 keys takes as long as hundreds of others.
+ * Confined to the event loop.
  */
 final class TimeSlicer {
 
