@@ -135,8 +135,10 @@ class ShutdownTests {
 	@Test
 	void releasesHoweverManyLeasesWereJustClosed() {
 		TestApplication application = new TestApplication(this.masters.nodes());
+		// on a busy machine, renewals would leave no time for the last acquisitions
 		List<CompletableFuture<Lease>> leases = IntStream.range(0, MANY)
-			.mapToObj((i) -> application.redLock().lock("many:" + i).waitFor(Duration.ofMinutes(1)).acquireAsync())
+			.mapToObj((i) -> application.redLock().lock("many:" + i).lease(Duration.ofMinutes(1)).renew(false))
+			.map((lock) -> lock.waitFor(Duration.ofMinutes(1)).acquireAsync())
 			.toList();
 		leases.stream().map(CompletableFuture::join).toList().forEach(Lease::closeAsync);
 		application.close();
