@@ -286,7 +286,7 @@ public final class QuorumLocks implements AutoCloseable {
 				outcome.thenAccept(HeldLease::discard);
 			}
 			Thread.currentThread().interrupt();
-			throw new RedLockException("Interrupted while waiting for the lock on " + keys, keys, ex);
+			throw LockFailures.interrupted(keys, ex);
 		}
 		catch (ExecutionException ex) {
 			this.notifier.failed(ex.getCause(), LeaseNotifier.reportsLocks());

@@ -26,11 +26,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 import io.github.redlock.Lease;
+import io.github.redlock.LockBusyException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
  * Tests that callers with many keys delay renewals neither on the event loop nor on the
@@ -85,6 +87,16 @@ class ManyKeysTests {
 		assertThat(last).isCompleted();
 		assertThat(this.world.requests() - before).isOne();
 		assertThat(this.world.waiting("key:0")).isEmpty();
+	}
+
+	@Test
+	void aFailedAcquisitionListsTenKeysInItsMessage() {
+		waitForAnotherProcess();
+		assertThatExceptionOfType(LockBusyException.class)
+			.isThrownBy(() -> this.process.acquire(this.keys, PATIENT.withWaitFor(Duration.ZERO)))
+			.withMessageStartingWith("The lock on [key:0, key:1, ")
+			.withMessageContaining(", key:9] and 990 more is held ")
+			.satisfies((busy) -> assertThat(busy.getKeys()).hasSize(KEYS));
 	}
 
 	@ParameterizedTest
