@@ -201,6 +201,11 @@ final class Acquisition implements Contender.Caller {
 	}
 
 	@Override
+	public boolean isCancelled() {
+		return this.outcome.isCancelled();
+	}
+
+	@Override
 	public boolean expectsBatch() {
 		return this.queuedLocally || successor() != null;
 	}
@@ -286,10 +291,7 @@ final class Acquisition implements Contender.Caller {
 				next.lossToReport = this.lossToReport;
 			}
 			next.queueTimeout.cancel();
-			// callers are often cancelled together, and each would cost a round
-			if (!next.outcome.isCancelled()) {
-				next.runOrFail(next.contender::begin);
-			}
+			next.runOrFail(next.contender::begin);
 		}
 	}
 

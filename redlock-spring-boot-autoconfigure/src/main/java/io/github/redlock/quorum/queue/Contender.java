@@ -124,6 +124,10 @@ public final class Contender {
 	}
 
 	private CompletionStage<Verdict> beginRound() {
+		// the task that fails it may be waiting behind those of thousands of callers
+		if (this.caller.isCancelled()) {
+			return CompletableFuture.completedStage(Verdict.ABANDONED);
+		}
 		this.caller.runOrFail(() -> {
 			this.retries.roundBegins();
 			Round next = newRound();
@@ -236,6 +240,9 @@ public final class Contender {
 
 		/** Return whether it has succeeded, given up or failed. */
 		boolean isDoneWaiting();
+
+		/** Return whether it was cancelled. It fails in a later task of the loop. */
+		boolean isCancelled();
 
 		/** Return whether the lock is likely to be passed on within this process. */
 		boolean expectsBatch();

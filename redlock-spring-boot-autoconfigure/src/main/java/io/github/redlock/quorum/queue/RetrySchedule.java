@@ -107,8 +107,8 @@ final class RetrySchedule {
 
 	/**
 	 * Create a schedule.
-	 * @param onRoundDue leads to {@link #roundBegins()}, and then to {@link #retry} or
-	 * {@link #end()}
+	 * @param onRoundDue leads to {@link #roundBegins()} and then to {@link #retry},
+	 * unless {@link #end()} comes first
 	 * @param onMayBeFree runs whenever the lock may have become free
 	 */
 	RetrySchedule(Quorum quorum, Announcements announcements, RandomGenerator random, List<String> keys,

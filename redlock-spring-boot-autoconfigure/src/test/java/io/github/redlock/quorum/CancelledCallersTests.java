@@ -1,0 +1,105 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.quorum;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+import io.github.redlock.Lease;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests that a cancelled caller begins no round, even before the event loop has processed
+ * its cancellation.
+ */
+class CancelledCallersTests {
+
+	private static final LockOptions PATIENT = new LockOptions(PausedWorld.LEASE, Duration.ofMinutes(1));
+
+	private final PausedWorld world = new PausedWorld();
+
+	private final QuorumLocks process = this.world.process();
+
+	@Test
+	void beginNoRoundOnArrival() {
+		this.world.whileLoopIsBusy(this.process, () -> cancel(acquireEach(1000)));
+		assertThat(this.world.requests()).isZero();
+		assertThat(this.world.leftovers()).isEmpty();
+	}
+
+	@Test
+	void beginNoRoundWhenTheLimiterAdmitsThem() {
+		AtomicInteger beforeCancellation = new AtomicInteger();
+		this.world.whileLoopIsBusy(this.process, () -> {
+			List<CompletableFuture<Lease>> callers = acquireEach(100);
+			// by then, the limiter has admitted a few rounds, and the others wait
+			callers.get(0).thenAccept((first) -> {
+				beforeCancellation.set(this.world.requests());
+				delayTasksOfCallers();
+				cancel(callers);
+				first.closeAsync();
+			});
+		});
+		assertThat(beforeCancellation).hasValueLessThan(100).hasValue(this.world.requests());
+		assertThat(this.world.leftovers()).isEmpty();
+	}
+
+	@Test
+	void beginNoRoundWhenTheLockIsAnnounced() {
+		Lease holder = this.world.process().acquireAsync(List.of("a"), PATIENT).join();
+		CompletableFuture<Lease> cancelled = this.process.acquireAsync(List.of("a"), PATIENT);
+		this.world.run(Duration.ofMillis(1));
+		CompletableFuture<Lease> next = this.world.process().acquireAsync(List.of("a"), PATIENT);
+		int before = this.world.requests();
+		this.world.whileLoopIsBusy(this.process, () -> {
+			holder.closeAsync();
+			deliverAnnouncements();
+			delayTasksOfCallers();
+			cancelled.cancel(false);
+		});
+		deliverAnnouncements();
+		assertThat(next).isCompleted();
+		assertThat(this.world.requests() - before).isOne();
+		assertThat(this.world.waiting("a")).isEmpty();
+	}
+
+	private void deliverAnnouncements() {
+		this.world.run(Duration.ofMillis(1));
+	}
+
+	// fills the throttle, so that other tasks overtake the cancellation
+	private void delayTasksOfCallers() {
+		IntStream.range(0, 1000).forEach((i) -> this.world.loop(this.process).executeForCaller(() -> {
+		}));
+	}
+
+	private List<CompletableFuture<Lease>> acquireEach(int keys) {
+		return IntStream.range(0, keys)
+			.mapToObj((i) -> this.process.acquireAsync(List.of("key:" + i), PATIENT))
+			.toList();
+	}
+
+	private static void cancel(List<CompletableFuture<Lease>> callers) {
+		callers.forEach((caller) -> caller.cancel(false));
+	}
+
+}
