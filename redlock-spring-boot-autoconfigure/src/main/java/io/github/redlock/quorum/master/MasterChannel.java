@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * too many keys, only urgent requests are sent.
  * <p>
  * The node timeout of a message begins when the master can work on it: when it is sent,
- * or when the message before it is answered. Pauses of this process do not count
+ * or when the message before it is answered in time. Pauses of this process do not count
  * ({@link AwakeClock}), since an answer may already have arrived.
  * <p>
  * The callback of a request runs as a later task of the event loop. After a timeout, it

@@ -131,7 +131,8 @@ public final class EventLoop implements Executor, Timer {
 	/**
 	 * Schedule the timeout or the pause of a caller. Thousands may be due at once, so the
 	 * task first passes the {@link Throttle}. Like every scheduled task, it then runs
-	 * after the replies that have arrived, which may cancel it.
+	 * after the replies that have arrived, which may cancel it. That is a later task of
+	 * the loop, which needs a time slice of its own.
 	 */
 	public Cancellable scheduleForCaller(Runnable task, Duration delay) {
 		return schedule(task, delay, (due) -> executeForCaller(() -> executeAfterReplies(inSlice(due))));

@@ -38,7 +38,7 @@ final class Throttle {
 
 	private final Queue<Runnable> callers = new ArrayDeque<>();
 
-	/** The number of tasks that wait in the loop. */
+	/** The number of tasks that were passed to the loop and have not begun. */
 	private int admitted;
 
 	Throttle(Executor loop) {

@@ -359,7 +359,8 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	private void rejoin(Duration longest) {
-		schedule().rejoinQueues(new CompletableFuture<>(), new LockRequest(KEYS, "this", LONG).withTicket(1), longest);
+		schedule(KEYS).rejoinQueues(new CompletableFuture<>(), new LockRequest(KEYS, "this", LONG).withTicket(1),
+				longest);
 	}
 
 	@Test
@@ -379,7 +380,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 	@Test
 	void receivesAnnouncementsAfterACallerBehindItHasGivenUp() {
 		refused();
-		schedule().end();
+		schedule(KEYS).end();
 		announceAll(0);
 		assertThat(this.asked).isOne();
 	}
@@ -390,14 +391,14 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	private RetrySchedule begun() {
-		RetrySchedule schedule = schedule();
+		RetrySchedule schedule = schedule(KEYS);
 		schedule.begin();
 		this.asked = 0;
 		return schedule;
 	}
 
-	private RetrySchedule schedule() {
-		return new RetrySchedule(this.quorum, this.announcements, new Random(1), KEYS, () -> this.asked++,
+	private RetrySchedule schedule(List<String> keys) {
+		return new RetrySchedule(this.quorum, this.announcements, new Random(1), keys, () -> this.asked++,
 				() -> this.announced++);
 	}
 
@@ -427,9 +428,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	private RetrySchedule withManyKeys() {
-		List<String> keys = IntStream.range(0, 1000).mapToObj((i) -> "key:" + i).toList();
-		RetrySchedule schedule = new RetrySchedule(this.quorum, this.announcements, new Random(1), keys,
-				() -> this.asked++, () -> this.announced++);
+		RetrySchedule schedule = schedule(IntStream.range(0, 1000).mapToObj((i) -> "key:" + i).toList());
 		schedule.begin();
 		schedule.roundBegins();
 		return schedule;
