@@ -28,6 +28,7 @@ import io.github.redlock.RedLockException;
 import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Round;
+import io.github.redlock.support.KeyLists;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,19 +36,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class LockFailures {
 
-	private static final int MAX_LISTED_KEYS = 10;
-
 	private LockFailures() {
 	}
 
 	static RedLockException shutDown(List<String> keys) {
-		return new RedLockException(
-				"The lock on " + abbreviate(keys) + " can no longer be acquired: the application is shutting down",
-				keys, null);
+		return new RedLockException("The lock on " + KeyLists.abbreviate(keys)
+				+ " can no longer be acquired: the application is shutting down", keys, null);
 	}
 
 	static RedLockException interrupted(List<String> keys, InterruptedException cause) {
-		return new RedLockException("Interrupted while waiting for the lock on " + abbreviate(keys), keys, cause);
+		return new RedLockException("Interrupted while waiting for the lock on " + KeyLists.abbreviate(keys), keys,
+				cause);
 	}
 
 	/**
@@ -63,12 +62,12 @@ final class LockFailures {
 	private static LockBusyException busyElsewhere(List<String> keys, Round lost, String tried) {
 		Busy holder = lost.holder();
 		if (holder != null) {
-			String message = "The lock on %s is %s; other instances waiting: %d; gave up %s".formatted(abbreviate(keys),
-					holder, holder.queue().others(), tried);
+			String message = "The lock on %s is %s; other instances waiting: %d; gave up %s"
+				.formatted(KeyLists.abbreviate(keys), holder, holder.queue().others(), tried);
 			return new LockBusyException(message, keys, holder.instance(), holder.remaining(), holder.queue().others());
 		}
 		return new LockBusyException(
-				"The lock on " + abbreviate(keys) + " is still held or reserved elsewhere " + tried + " "
+				"The lock on " + KeyLists.abbreviate(keys) + " is still held or reserved elsewhere " + tried + " "
 						+ lost.replies().describe("granted"),
 				keys, null, null, (int) lost.replies().max((reply) -> reply.queue().others()));
 	}
@@ -76,13 +75,14 @@ final class LockFailures {
 	private static QuorumUnavailableException unavailable(List<String> keys, Round lost, String tried, Quorum quorum) {
 		String required = quorum.majority() + " of " + quorum.size();
 		String reason = switch (lost.verdict().join()) {
-			case TOO_LATE -> "The lock on " + abbreviate(keys) + " was granted too late: the lease of "
+			case TOO_LATE -> "The lock on " + KeyLists.abbreviate(keys) + " was granted too late: the lease of "
 					+ lost.request().lease() + " had almost expired";
-			case UNCONFIRMED -> "The fencing token for the lock on " + abbreviate(keys) + " was not confirmed: "
-					+ required + " masters must confirm it";
+			case UNCONFIRMED -> "The fencing token for the lock on " + KeyLists.abbreviate(keys)
+					+ " was not confirmed: " + required + " masters must confirm it";
 			case CLOCKS_DIFFER -> "The clocks of the masters differ by " + quorum.clockDifference().toMillis()
-					+ " ms, so there is no fencing token for the lock on " + abbreviate(keys);
-			default -> "No quorum for the lock on " + abbreviate(keys) + ": " + required + " masters must grant it";
+					+ " ms, so there is no fencing token for the lock on " + KeyLists.abbreviate(keys);
+			default ->
+				"No quorum for the lock on " + KeyLists.abbreviate(keys) + ": " + required + " masters must grant it";
 		};
 		return new QuorumUnavailableException(reason + "; gave up " + tried + " " + lost.replies().describe("granted"),
 				keys, lost.replies().answers("granted"));
@@ -96,10 +96,11 @@ final class LockFailures {
 		if (remaining != null) {
 			return new LockBusyException(
 					"The lock on %s is held by another caller in this instance, %s, for another %d ms; gave up after %d ms"
-						.formatted(abbreviate(keys), context.instanceName(), remaining.toMillis(), waited.toMillis()),
+						.formatted(KeyLists.abbreviate(keys), context.instanceName(), remaining.toMillis(),
+								waited.toMillis()),
 					keys, context.instanceName(), remaining, null);
 		}
-		return new LockBusyException("The lock on " + abbreviate(keys)
+		return new LockBusyException("The lock on " + KeyLists.abbreviate(keys)
 				+ " is still held or requested by other callers in this process after " + waited.toMillis() + " ms",
 				keys);
 	}
@@ -107,12 +108,12 @@ final class LockFailures {
 	static QuorumUnavailableException notAsked(List<String> keys, Duration waited, int waiting) {
 		return new QuorumUnavailableException(
 				"The masters could not be asked for the lock on %s within %d ms: %d acquisitions of this process are waiting for them"
-					.formatted(abbreviate(keys), waited.toMillis(), waiting),
+					.formatted(KeyLists.abbreviate(keys), waited.toMillis(), waiting),
 				keys, Map.of());
 	}
 
 	static QuorumUnavailableException expired(List<String> keys) {
-		return new QuorumUnavailableException("The lock on " + abbreviate(keys)
+		return new QuorumUnavailableException("The lock on " + KeyLists.abbreviate(keys)
 				+ " was granted, but the lease ended before it could be returned: the process was paused, or the lock was broken",
 				keys, Map.of());
 	}
@@ -147,13 +148,7 @@ final class LockFailures {
 			expected.fillInStackTrace();
 			return expected;
 		}
-		return new RedLockException("The lock on " + abbreviate(keys) + " cannot be acquired", keys, failure);
-	}
-
-	// not for held locks: after a loss, the data of every key has to be checked
-	private static String abbreviate(List<String> keys) {
-		int omitted = keys.size() - MAX_LISTED_KEYS;
-		return (omitted > 0) ? keys.subList(0, MAX_LISTED_KEYS) + " and " + omitted + " more" : keys.toString();
+		return new RedLockException("The lock on " + KeyLists.abbreviate(keys) + " cannot be acquired", keys, failure);
 	}
 
 }

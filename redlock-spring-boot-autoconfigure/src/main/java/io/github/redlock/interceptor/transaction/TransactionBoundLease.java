@@ -24,6 +24,7 @@ import io.github.redlock.Lease;
 import io.github.redlock.LeaseScope;
 import io.github.redlock.RedLockClient.LockSpec;
 import io.github.redlock.RedLockException;
+import io.github.redlock.support.KeyLists;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -75,14 +76,16 @@ final class TransactionBoundLease implements TransactionSynchronization {
 		catch (InterruptedException ex) {
 			guarded.cancel(true);
 			Thread.currentThread().interrupt();
-			throw new RedLockException("Interrupted while waiting for the lock on " + keys, keys, ex);
+			throw new RedLockException("Interrupted while waiting for the lock on " + KeyLists.abbreviate(keys), keys,
+					ex);
 		}
 		catch (ExecutionException ex) {
 			if (ex.getCause() instanceof RedLockException expected) {
 				expected.fillInStackTrace();
 				throw expected;
 			}
-			throw new RedLockException("The lock on " + keys + " cannot be acquired", keys, ex.getCause());
+			throw new RedLockException("The lock on " + KeyLists.abbreviate(keys) + " cannot be acquired", keys,
+					ex.getCause());
 		}
 	}
 

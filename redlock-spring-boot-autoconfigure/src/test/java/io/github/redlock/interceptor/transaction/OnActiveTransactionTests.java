@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 import io.github.redlock.Lease;
 import io.github.redlock.LeaseLostException;
@@ -30,6 +31,7 @@ import io.github.redlock.LeaseScope;
 import io.github.redlock.LockBusyException;
 import io.github.redlock.RedLockClient;
 import io.github.redlock.RedLockClient.LockSpec;
+import io.github.redlock.RedLockException;
 import io.github.redlock.RedLockListener;
 import io.github.redlock.RedLocked;
 import io.github.redlock.RedLocked.WhenLost;
@@ -63,6 +65,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -401,6 +404,28 @@ class OnActiveTransactionTests {
 		});
 	}
 
+	@Test
+	void interruptEndsTheWaitAndRollsTheTransactionBack() {
+		List<String> accounts = IntStream.range(0, 12).mapToObj(String::valueOf).toList();
+		with("after-completion", (context) -> {
+			QuorumLocks locks = context.getBean(QuorumLocks.class);
+			try (Lease lease = context.getBean(RedLockClient.class).lock("accounts:0").acquire()) {
+				Throwable failure = catchThrowable(() -> inTransaction(context, () -> {
+					context.getBean(Rows.class).write("1");
+					Thread.currentThread().interrupt();
+					context.getBean(Accounts.class).patiently(accounts);
+				}));
+				assertThat(Thread.interrupted()).isTrue();
+				assertThat(failure).isInstanceOf(RedLockException.class)
+					.hasCauseInstanceOf(InterruptedException.class)
+					.hasMessageEndingWith("accounts:9] and 2 more");
+				await().until(() -> locks.waiting().isEmpty());
+			}
+			assertThat(locks.held()).isEmpty();
+			assertThat(rows(context)).isEmpty();
+		});
+	}
+
 	private void with(String onActive, Check check) {
 		this.contexts.withPropertyValues("redlock.transaction.on-active=" + onActive).run(check::check);
 	}
@@ -539,6 +564,11 @@ class OnActiveTransactionTests {
 		@RedLocked(name = "accounts", key = "#account")
 		CompletableFuture<Long> later(String account) {
 			return CompletableFuture.completedFuture(Lease.current().token());
+		}
+
+		@RedLocked(name = "accounts", key = "#accounts", waitFor = "1m")
+		void patiently(List<String> accounts) {
+			accounts.forEach(this.rows::write);
 		}
 
 		@RedLocked(name = "accounts", key = { "#first", "#second" })
