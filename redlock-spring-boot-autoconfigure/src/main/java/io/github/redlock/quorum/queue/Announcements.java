@@ -52,7 +52,7 @@ public final class Announcements {
 	/** By key. One caller of this process asks for a key at a time. */
 	private final Map<String, RetrySchedule> recipients = new HashMap<>();
 
-	/** When a caller last waited for a foreign holder of the keys, the oldest first. */
+	/** When a caller last awaited a foreign holder, by subscribed keys, oldest first. */
 	private final Map<List<String>, Long> foreignHolders = new LinkedHashMap<>();
 
 	private boolean subscribed;
@@ -101,25 +101,29 @@ public final class Announcements {
 	}
 
 	Timer.Cancellable subscribeToReleases(List<String> keys, Consumer<Master> mayBeFree) {
-		List<String> firstKeys = keys.stream().limit(MAX_SUBSCRIBED_KEYS).toList();
 		List<Timer.Cancellable> subscriptions = this.quorum.masters()
 			.stream()
-			.map((master) -> master.subscribeToReleases(firstKeys, () -> mayBeFree.accept(master)))
+			.map((master) -> master.subscribeToReleases(subscribedKeys(keys), () -> mayBeFree.accept(master)))
 			.toList();
 		return () -> subscriptions.forEach(Timer.Cancellable::cancel);
 	}
 
 	void rememberForeignHolder(List<String> keys) {
-		this.foreignHolders.remove(keys);
-		this.foreignHolders.put(keys, this.quorum.clocks().nanoTime());
+		this.foreignHolders.remove(subscribedKeys(keys));
+		this.foreignHolders.put(subscribedKeys(keys), this.quorum.clocks().nanoTime());
 		if (this.foreignHolders.size() > MAX_FOREIGN_HOLDERS) {
 			this.foreignHolders.remove(this.foreignHolders.keySet().iterator().next());
 		}
 	}
 
 	boolean hadForeignHolder(List<String> keys) {
-		Long waited = this.foreignHolders.get(keys);
+		Long waited = this.foreignHolders.get(subscribedKeys(keys));
 		return waited != null && this.quorum.clocks().nanoTime() - waited < FOREIGN_HOLDER_RETENTION.toNanos();
+	}
+
+	// a copy, since a view would keep all keys in memory
+	private static List<String> subscribedKeys(List<String> keys) {
+		return keys.stream().limit(MAX_SUBSCRIBED_KEYS).toList();
 	}
 
 }

@@ -16,6 +16,7 @@
 
 package io.github.redlock.quorum.queue;
 
+import java.lang.ref.WeakReference;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Tests for the time at which an acquisition asks three masters again, where the test
@@ -383,6 +385,25 @@ class WaitingBetweenRoundsTests implements Clocks {
 		schedule(KEYS).end();
 		announceAll(0);
 		assertThat(this.asked).isOne();
+	}
+
+	@Test
+	void remembersAForeignHolderWithoutKeepingAllKeysInMemory() {
+		WeakReference<String> lastKey = rememberForeignHolder(thousandKeys());
+		await().until(() -> {
+			System.gc();
+			return lastKey.get() == null;
+		});
+		assertThat(this.announcements.hadForeignHolder(thousandKeys())).isTrue();
+	}
+
+	private WeakReference<String> rememberForeignHolder(List<String> keys) {
+		this.announcements.rememberForeignHolder(keys);
+		return new WeakReference<>(keys.get(keys.size() - 1));
+	}
+
+	private static List<String> thousandKeys() {
+		return IntStream.range(0, 1000).mapToObj((i) -> "key:" + i).toList();
 	}
 
 	private void beginRound(RetrySchedule schedule) {
