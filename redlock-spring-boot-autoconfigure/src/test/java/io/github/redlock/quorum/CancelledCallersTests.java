@@ -19,6 +19,7 @@ package io.github.redlock.quorum;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
@@ -28,12 +29,14 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests that a cancelled caller begins no round, even before the event loop has processed
- * its cancellation.
+ * Tests that a cancelled caller begins no round and keeps no lock, even before the event
+ * loop has processed its cancellation.
  */
 class CancelledCallersTests {
 
 	private static final LockOptions PATIENT = new LockOptions(PausedWorld.LEASE, Duration.ofMinutes(1));
+
+	private static final LockOptions RETAINED = PATIENT.withAtLeast(Duration.ofSeconds(1));
 
 	private final PausedWorld world = new PausedWorld();
 
@@ -80,6 +83,44 @@ class CancelledCallersTests {
 		assertThat(next).isCompleted();
 		assertThat(this.world.requests() - before).isOne();
 		assertThat(this.world.waiting("a")).isEmpty();
+	}
+
+	@Test
+	void passTheLockOnWithinABatchDespiteAtLeast() {
+		Lease holder = beginBatch();
+		CompletableFuture<Lease> cancelled = this.process.acquireAsync(List.of("a"), RETAINED);
+		CompletableFuture<Lease> next = this.process.acquireAsync(List.of("a"), PATIENT);
+		int before = this.world.requests();
+		this.world.whileLoopIsBusy(this.process, () -> {
+			holder.closeAsync();
+			cancelled.cancel(false);
+		});
+		assertThat(next).isCompleted();
+		assertThat(next.join().token()).isGreaterThan(holder.token());
+		assertThat(this.world.requests()).isEqualTo(before);
+	}
+
+	@Test
+	void keepNoLockWhileACallbackOfTheirTimeoutIsRunning() {
+		Lease holder = beginBatch();
+		CompletableFuture<Lease> timedOut = this.process.acquireAsync(List.of("a"), RETAINED);
+		CompletableFuture<Lease> next = this.process.acquireAsync(List.of("a"), PATIENT);
+		// registered last, so it runs before the callback that cancels the acquisition
+		CompletableFuture<Boolean> servedMeanwhile = timedOut.handle((lease, failure) -> {
+			holder.closeAsync();
+			return next.isDone();
+		});
+		timedOut.completeExceptionally(new TimeoutException());
+		assertThat(servedMeanwhile).isCompletedWithValue(true);
+		assertThat(next).isCompleted();
+	}
+
+	// a caller that is alone allocates no tokens for a batch
+	private Lease beginBatch() {
+		Lease first = this.process.acquireAsync(List.of("a"), PATIENT).join();
+		CompletableFuture<Lease> second = this.process.acquireAsync(List.of("a"), PATIENT);
+		first.close();
+		return second.join();
 	}
 
 	private void deliverAnnouncements() {
