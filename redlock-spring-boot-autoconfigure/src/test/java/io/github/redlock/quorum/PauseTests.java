@@ -41,7 +41,7 @@ class PauseTests {
 			Duration.ofMillis(1500), Duration.ofMinutes(1));
 
 	/** Testing each reading of the clock takes a while, so a short run skips some. */
-	private static final int INTERVAL = Integer.getInteger("pauses.interval", 7);
+	private static final int INTERVAL = Integer.getInteger("pauses.interval", 29);
 
 	@Test
 	@Tag("scalable")

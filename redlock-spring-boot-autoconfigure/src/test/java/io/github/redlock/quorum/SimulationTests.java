@@ -154,6 +154,7 @@ class SimulationTests {
 
 	@ParameterizedTest
 	@EnumSource(mode = Mode.EXCLUDE, names = { "TOKEN_WITHOUT_HOLDER_CHECK", "TOKEN_WITHOUT_BOUND" })
+	@Tag("long")
 	void findsThePlantedBug(PlantedBug bug) {
 		find(bug, SCHEDULES_FOR_A_BUG);
 	}
@@ -167,6 +168,7 @@ class SimulationTests {
 
 	@ParameterizedTest
 	@EnumSource(Setting.class)
+	@Tag("long")
 	void replaysExactly(Setting setting) {
 		assertThat(new Simulation(7, setting, null).run()).isEqualTo(new Simulation(7, setting, null).run());
 	}

@@ -83,6 +83,7 @@ class TokenProtocolTests {
 	}
 
 	@Test
+	@Tag("long")
 	void tokensIncrease() {
 		assertThat(statesWithoutViolation(LOCKS)).isGreaterThan(500_000);
 	}
@@ -118,11 +119,13 @@ class TokenProtocolTests {
 
 	@ParameterizedTest
 	@EnumSource(names = { "WRITE_BACK_WITHOUT_HOLDER_CHECK", "WRITE_BACK_WITHOUT_BOUND" })
+	@Tag("long")
 	void weakerRuleBreaksThePromiseForHandOversToo(TokenRule rule) {
 		assertThat(new TokenSearch(new TokenModel(rule, HAND_OVERS)).run().counterexample()).isPresent();
 	}
 
 	@Test
+	@Tag("long")
 	void tokensAreUniqueAndFollowTheGrantsEvenIfClocksAreUseless() {
 		assertThat(statesWithoutViolation(USELESS_CLOCKS)).isGreaterThan(100_000);
 	}
