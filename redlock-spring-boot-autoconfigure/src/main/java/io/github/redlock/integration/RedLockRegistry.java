@@ -39,7 +39,8 @@ import org.springframework.util.ClassUtils;
  * <li>If a lock is lost, the thread that holds it is interrupted. A
  * {@code LockRegistryLeaderInitiator} then steps down. Another instance may become the
  * leader before {@code onRevoked} has returned.</li>
- * <li>Locks are not cached, so {@link #expireUnusedOlderThan} does nothing.</li>
+ * <li>Locks are not cached, so {@link #expireUnusedOlderThan} only removes those that
+ * were lost and never unlocked.</li>
  * </ul>
  * Locks are reentrant for the threads of one registry. Registries with the same key
  * exclude each other, also in one process.
@@ -183,11 +184,19 @@ public final class RedLockRegistry implements ExpirableLockRegistry, RenewableLo
 	}
 
 	/**
-	 * Does nothing, since unused locks are not stored.
-	 * @param age ignored
+	 * Forget the locks that were lost or have expired, and were never unlocked. Call this
+	 * regularly if threads leave locks to expire. Afterwards, their threads count as
+	 * never having held them. Held locks are not affected.
+	 * @param age the minimum time since the loss, in milliseconds; it should exceed the
+	 * longest work under a lock
 	 */
 	@Override
 	public void expireUnusedOlderThan(long age) {
+		this.holds.forEach((key, hold) -> {
+			if (hold.hasBeenLostFor(Duration.ofMillis(age)) && this.holds.remove(key, hold)) {
+				hold.forgetLoss();
+			}
+		});
 	}
 
 	/**

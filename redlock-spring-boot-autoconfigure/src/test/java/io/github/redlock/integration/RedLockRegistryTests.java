@@ -16,6 +16,7 @@
 
 package io.github.redlock.integration;
 
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -53,6 +54,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.test.util.ReflectionTestUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -347,6 +349,40 @@ class RedLockRegistryTests {
 		assertThatIllegalStateException().isThrownBy(lock::unlock).withMessageContaining("was lost");
 		lock.lock();
 		lock.unlock();
+	}
+
+	@Test
+	void forgetsALostLockThatIsNeverUnlocked() {
+		Lock lock = lostLock();
+		awaitInterrupt();
+		List<WeakReference<Object>> state = stateOfTheOnlyHold();
+		await().until(() -> {
+			this.registry.expireUnusedOlderThan(1);
+			System.gc();
+			return state.stream().allMatch((each) -> each.get() == null);
+		});
+		lock.lock();
+		lock.unlock();
+	}
+
+	private List<WeakReference<Object>> stateOfTheOnlyHold() {
+		Hold hold = this.registry.holds().values().iterator().next();
+		return List.of(new WeakReference<>(hold.lease()),
+				new WeakReference<>(ReflectionTestUtils.getField(hold, "interrupt")));
+	}
+
+	@Test
+	void forgetsNeitherAHeldLockNorARecentLoss() {
+		Lock held = this.registry.obtain("held");
+		held.lock();
+		this.registry.expireUnusedOlderThan(0);
+		held.unlock();
+		Lock lost = lostLock();
+		awaitInterrupt();
+		await().until(
+				() -> this.registry.holds().values().stream().allMatch((hold) -> hold.hasBeenLostFor(Duration.ZERO)));
+		this.registry.expireUnusedOlderThan(Duration.ofHours(1).toMillis());
+		assertThatIllegalStateException().isThrownBy(lost::unlock).withMessageContaining("was lost");
 	}
 
 	@Test
