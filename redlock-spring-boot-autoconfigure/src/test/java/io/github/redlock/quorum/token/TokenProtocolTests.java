@@ -83,7 +83,6 @@ class TokenProtocolTests {
 	}
 
 	@Test
-	@Tag("long")
 	void tokensIncrease() {
 		assertThat(statesWithoutViolation(LOCKS)).isGreaterThan(500_000);
 	}
