@@ -52,7 +52,7 @@ final class TransactionBoundLease implements TransactionSynchronization {
 	 * Acquire a lock, and hold it until the current transaction has completed. As an
 	 * asynchronous task does, it requests only the keys that the call chain lacks.
 	 * @param lock the lock
-	 * @param keys these keys
+	 * @param keys the keys that the call chain lacks, for exceptions
 	 */
 	static void acquire(LockSpec lock, List<String> keys) {
 		CompletableFuture<Lease> acquired = new CompletableFuture<>();
@@ -74,6 +74,7 @@ final class TransactionBoundLease implements TransactionSynchronization {
 			return acquired.get();
 		}
 		catch (InterruptedException ex) {
+			// also releases a lock that has just been granted
 			guarded.cancel(true);
 			Thread.currentThread().interrupt();
 			throw new RedLockException("Interrupted while waiting for the lock on " + KeyLists.abbreviate(keys), keys,

@@ -35,7 +35,8 @@ import io.github.redlock.quorum.time.Timer;
  */
 public final class Announcements {
 
-	private static final Duration FOREIGN_HOLDER_RETENTION = Duration.ofSeconds(10);
+	/** For how long after a foreign holder this process pauses between its batches. */
+	private static final Duration FOREIGN_HOLDER_MAX_AGE = Duration.ofSeconds(10);
 
 	private static final int MAX_FOREIGN_HOLDERS = 1000;
 
@@ -118,7 +119,7 @@ public final class Announcements {
 
 	boolean hadForeignHolder(List<String> keys) {
 		Long waited = this.foreignHolders.get(subscribedKeys(keys));
-		return waited != null && this.quorum.clocks().nanoTime() - waited < FOREIGN_HOLDER_RETENTION.toNanos();
+		return waited != null && this.quorum.clocks().nanoTime() - waited < FOREIGN_HOLDER_MAX_AGE.toNanos();
 	}
 
 	// a copy, since a view would keep all keys in memory
