@@ -36,9 +36,6 @@ final class Hold {
 	/** The last limit that was requested, or {@code null} if there was none. */
 	private volatile @Nullable Duration ttl;
 
-	/** When the loss was reported, by the monotonic clock. */
-	private volatile @Nullable Long lostAtNanos;
-
 	/** The hold count. Only used by this thread. */
 	private int count = 1;
 
@@ -55,20 +52,7 @@ final class Hold {
 	}
 
 	void interruptWhenLost() {
-		this.lease.onLost(() -> {
-			interruptOnce();
-			// last, so that a hold is never forgotten before it has interrupted
-			this.lostAtNanos = System.nanoTime();
-		});
-	}
-
-	boolean hasBeenLostFor(Duration time) {
-		Long lostAt = this.lostAtNanos;
-		return lostAt != null && Duration.ofNanos(System.nanoTime() - lostAt).compareTo(time) >= 0;
-	}
-
-	void forgetLoss() {
-		this.interrupt.forgetLoss();
+		this.lease.onLost(this::interruptOnce);
 	}
 
 	Lease lease() {

@@ -39,8 +39,8 @@ import org.springframework.util.ClassUtils;
  * <li>If a lock is lost, the thread that holds it is interrupted. A
  * {@code LockRegistryLeaderInitiator} then steps down. Another instance may become the
  * leader before {@code onRevoked} has returned.</li>
- * <li>Locks are not cached, so {@link #expireUnusedOlderThan} only removes those that
- * were lost and never unlocked.</li>
+ * <li>Locks are not cached, so {@link #expireUnusedOlderThan} only removes the lost locks
+ * of terminated threads.</li>
  * </ul>
  * Locks are reentrant for the threads of one registry. Registries with the same key
  * exclude each other, also in one process.
@@ -184,19 +184,14 @@ public final class RedLockRegistry implements ExpirableLockRegistry, RenewableLo
 	}
 
 	/**
-	 * Forget the locks that were lost or have expired, and were never unlocked. Call this
-	 * regularly if threads leave locks to expire. Afterwards, their threads count as
-	 * never having held them. Held locks are not affected.
-	 * @param age the minimum time since the loss, in milliseconds; it should exceed the
-	 * longest work under a lock
+	 * Remove the lost or expired locks of threads that have terminated without unlocking
+	 * them. Those of live threads stay, however old they are. Otherwise, a former leader
+	 * could mistake a new acquisition for a reentry, and not step down.
+	 * @param age ignored
 	 */
 	@Override
 	public void expireUnusedOlderThan(long age) {
-		this.holds.forEach((key, hold) -> {
-			if (hold.hasBeenLostFor(Duration.ofMillis(age)) && this.holds.remove(key, hold)) {
-				hold.forgetLoss();
-			}
-		});
+		this.holds.entrySet().removeIf((each) -> !each.getKey().thread().isAlive() && each.getValue().lease().isLost());
 	}
 
 	/**

@@ -111,16 +111,6 @@ public final class LossInterrupt {
 	}
 
 	/**
-	 * Free the memory of a loss whose work may never {@link #end()}. Its interrupt is no
-	 * longer repeated. Any thread may call this.
-	 */
-	public void forgetLoss() {
-		synchronized (this.worker) {
-			this.worker.openLosses.remove(this.loss);
-		}
-	}
-
-	/**
 	 * Unregister the work when it ends. Must be called once, on its thread.
 	 */
 	public void end() {

@@ -16,7 +16,6 @@
 
 package io.github.redlock.integration;
 
-import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -54,7 +53,6 @@ import org.springframework.context.annotation.Import;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
-import org.springframework.test.util.ReflectionTestUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -352,37 +350,23 @@ class RedLockRegistryTests {
 	}
 
 	@Test
-	void forgetsALostLockThatIsNeverUnlocked() {
-		Lock lock = lostLock();
-		awaitInterrupt();
-		List<WeakReference<Object>> state = stateOfTheOnlyHold();
-		await().until(() -> {
-			this.registry.expireUnusedOlderThan(1);
-			System.gc();
-			return state.stream().allMatch((each) -> each.get() == null);
-		});
-		lock.lock();
-		lock.unlock();
-	}
-
-	private List<WeakReference<Object>> stateOfTheOnlyHold() {
-		Hold hold = this.registry.holds().values().iterator().next();
-		return List.of(new WeakReference<>(hold.lease()),
-				new WeakReference<>(ReflectionTestUtils.getField(hold, "interrupt")));
+	void removesTheLockOfATerminatedThreadOnceItIsLost() throws Exception {
+		Thread holder = new Thread(this.registry.obtain("7")::lock);
+		holder.start();
+		holder.join();
+		this.registry.expireUnusedOlderThan(0);
+		this.registry.renewLock("7");
+		this.context.getBean(QuorumLocks.class).breakLock(this.registryKey + ":7").join();
+		this.registry.expireUnusedOlderThan(0);
+		assertThat(this.registry.holds()).isEmpty();
 	}
 
 	@Test
-	void forgetsNeitherAHeldLockNorARecentLoss() {
-		Lock held = this.registry.obtain("held");
-		held.lock();
-		this.registry.expireUnusedOlderThan(0);
-		held.unlock();
-		Lock lost = lostLock();
+	void removingUnusedLocksDoesNotHideALossFromALiveThread() {
+		Lock lock = lostLock();
 		awaitInterrupt();
-		await().until(
-				() -> this.registry.holds().values().stream().allMatch((hold) -> hold.hasBeenLostFor(Duration.ZERO)));
-		this.registry.expireUnusedOlderThan(Duration.ofHours(1).toMillis());
-		assertThatIllegalStateException().isThrownBy(lost::unlock).withMessageContaining("was lost");
+		this.registry.expireUnusedOlderThan(0);
+		assertThatIllegalStateException().isThrownBy(lock::unlock).withMessageContaining("was lost");
 	}
 
 	@Test
