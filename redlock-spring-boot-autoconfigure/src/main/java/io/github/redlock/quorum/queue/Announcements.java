@@ -102,16 +102,18 @@ public final class Announcements {
 	}
 
 	Timer.Cancellable subscribeToReleases(List<String> keys, Consumer<Master> mayBeFree) {
+		List<String> firstKeys = subscribedKeys(keys);
 		List<Timer.Cancellable> subscriptions = this.quorum.masters()
 			.stream()
-			.map((master) -> master.subscribeToReleases(subscribedKeys(keys), () -> mayBeFree.accept(master)))
+			.map((master) -> master.subscribeToReleases(firstKeys, () -> mayBeFree.accept(master)))
 			.toList();
 		return () -> subscriptions.forEach(Timer.Cancellable::cancel);
 	}
 
 	void rememberForeignHolder(List<String> keys) {
-		this.foreignHolders.remove(subscribedKeys(keys));
-		this.foreignHolders.put(subscribedKeys(keys), this.quorum.clocks().nanoTime());
+		List<String> firstKeys = subscribedKeys(keys);
+		this.foreignHolders.remove(firstKeys);
+		this.foreignHolders.put(firstKeys, this.quorum.clocks().nanoTime());
 		if (this.foreignHolders.size() > MAX_FOREIGN_HOLDERS) {
 			this.foreignHolders.remove(this.foreignHolders.keySet().iterator().next());
 		}
