@@ -190,15 +190,17 @@ class ContentionTests {
 		assertThat(behind).isNotDone();
 	}
 
-	@Test
-	void waiterBehindSeveralCrashedProcessesHasTheLockSoon() {
+	@ParameterizedTest
+	@CsvSource({ "1, 200", "2, 350", "7, 600", "8, 1190", "33, 1190" })
+	void lockIsIdleForALimitedTimeBehindCrashedProcesses(int crashed, int idleMillis) {
 		Lease holder = holdA();
-		IntStream.range(0, 3).forEach((i) -> this.world.queueCrashedProcess("a"));
+		IntStream.range(0, crashed).forEach((i) -> this.world.queueCrashedProcess("a", Duration.ofMillis(100)));
 		CompletableFuture<Lease> alive = laterProcess().acquireAsync(List.of("a"), PATIENT);
 		this.world.run(Duration.ofMillis(10));
 		holder.close();
-		// a node timeout for each position, then two reservations
-		this.world.run(Duration.ofMillis(4 * 50 + 2 * 50 + 1));
+		this.world.run(Duration.ofMillis(idleMillis - 1));
+		assertThat(alive).isNotDone();
+		this.world.run(Duration.ofMillis(2));
 		assertThat(alive).isCompleted();
 	}
 
