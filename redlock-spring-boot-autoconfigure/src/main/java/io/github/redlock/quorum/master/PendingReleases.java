@@ -36,6 +36,9 @@ final class PendingReleases {
 	/** Further locks are left to expire. */
 	private static final int MAX_RELEASES = 10_000;
 
+	/** Limits the memory of all releases, since each may have many keys. */
+	private static final int MAX_KEYS = 100_000;
+
 	/** Limits how long the retries delay other requests. */
 	private static final int BATCH_SIZE = 64;
 
@@ -54,6 +57,9 @@ final class PendingReleases {
 	/** The owners whose retries have neither succeeded nor failed. */
 	private final Set<String> inFlight = new HashSet<>();
 
+	/** The number of keys in all releases. */
+	private int keys;
+
 	/** Whether a retry of the last batch has failed. */
 	private boolean failed;
 
@@ -64,13 +70,16 @@ final class PendingReleases {
 	}
 
 	void add(LockRequest request) {
-		if (this.releases.size() < MAX_RELEASES) {
-			this.releases.putIfAbsent(request.owner(), request);
+		boolean hasRoom = this.releases.size() < MAX_RELEASES && this.keys < MAX_KEYS;
+		if (hasRoom && this.releases.putIfAbsent(request.owner(), request) == null) {
+			this.keys += request.keys().size();
 		}
 	}
 
 	void remove(String owner) {
-		if (this.releases.remove(owner) != null) {
+		LockRequest removed = this.releases.remove(owner);
+		if (removed != null) {
+			this.keys -= removed.keys().size();
 			this.rejected.remove(owner);
 		}
 	}

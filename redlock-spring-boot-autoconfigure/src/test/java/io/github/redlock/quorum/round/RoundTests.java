@@ -48,6 +48,8 @@ import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
@@ -158,6 +160,25 @@ class RoundTests implements Clocks {
 		this.master.released = CompletableFuture.completedStage(true);
 		assertThat(releasesOfNextMaintenance(master)).isEqualTo(100);
 		assertThat(releasesOfNextMaintenance(master)).isZero();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1, 10000", "1000, 100" })
+	void limitsPendingReleasesByTheirNumberAndByTheirKeys(int keysEach, int limit) {
+		Master master = this.quorum.masters().get(0);
+		List<String> keys = IntStream.range(0, keysEach).mapToObj(Integer::toString).toList();
+		for (int outage = 0; outage < 2; outage++) {
+			for (int i = 0; i <= limit; i++) {
+				LockRequest request = new LockRequest(keys, "owner-" + i, REQUEST.lease());
+				// once for the timeout of the release, and once for its failure
+				master.releaseLater(request);
+				master.releaseLater(request);
+			}
+			this.master.released = CompletableFuture.failedStage(new ErrorReplyException("MISCONF"));
+			assertThat(releasesOfNextMaintenance(master)).isPositive();
+			this.master.released = CompletableFuture.completedStage(true);
+			assertThat(releasesOfNextMaintenance(master)).isEqualTo(limit);
+		}
 	}
 
 	@Test
