@@ -91,8 +91,8 @@ final class InMemoryNode implements LockNode {
 	}
 
 	@Override
-	public CompletionStage<TimedReply> inspect(List<String> keys) {
-		return acquire(new LockRequest(keys, "", Duration.ZERO), 0);
+	public CompletionStage<TimedReply> inspect(String key) {
+		return acquire(new LockRequest(List.of(key), "", Duration.ZERO), 0);
 	}
 
 	@Override

@@ -176,9 +176,9 @@ final class RedissonLockNode implements LockNode {
 	}
 
 	@Override
-	public CompletionStage<TimedReply> inspect(List<String> names) {
-		return execute(
-				LockOperation.acquisition(new LockRequest(names, NO_OWNER, Duration.ZERO), 0, this.tokenRetention));
+	public CompletionStage<TimedReply> inspect(String name) {
+		return execute(LockOperation.acquisition(new LockRequest(List.of(name), NO_OWNER, Duration.ZERO), 0,
+				this.tokenRetention));
 	}
 
 	/**

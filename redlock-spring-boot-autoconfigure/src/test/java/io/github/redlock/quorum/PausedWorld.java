@@ -473,7 +473,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 			}
 			case "inspect" -> {
 				this.inspections++;
-				yield acquire(table, new LockRequest(strings(arguments[0]), "", Duration.ZERO), 0);
+				yield acquire(table, new LockRequest(List.of((String) arguments[0]), "", Duration.ZERO), 0);
 			}
 			case "quarantine" -> {
 				this.quarantines++;

@@ -495,9 +495,9 @@ final class SimulatedMaster {
 		return this.inspections;
 	}
 
-	AcquireReply inspect(List<String> keys) {
+	AcquireReply inspect(String key) {
 		this.inspections++;
-		return acquire(new LockRequest(keys, "", Duration.ZERO), 0);
+		return acquire(new LockRequest(List.of(key), "", Duration.ZERO), 0);
 	}
 
 	private @Nullable AcquireReply membership(long now) {

@@ -140,9 +140,9 @@ final class SimulatedNode implements LockNode {
 	}
 
 	@Override
-	public CompletionStage<TimedReply> inspect(List<String> keys) {
+	public CompletionStage<TimedReply> inspect(String key) {
 		long sent = this.client.trueTime();
-		CompletionStage<TimedReply> reply = send(timed(() -> this.master.inspect(keys)));
+		CompletionStage<TimedReply> reply = send(timed(() -> this.master.inspect(key)));
 		reply.thenRun(() -> {
 			if (isInTime(sent) && !this.master.wasClockEverSet()) {
 				this.client.frozenClocks().replied(this, sent, this.client.trueTime());

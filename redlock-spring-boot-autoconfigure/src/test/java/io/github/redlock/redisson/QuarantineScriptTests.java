@@ -113,7 +113,7 @@ class QuarantineScriptTests {
 
 	private AcquireReply inspect(Duration error) {
 		this.node.setAgreedTime(() -> timeWith(error));
-		return this.node.inspect(List.of("key")).toCompletableFuture().join().reply();
+		return this.node.inspect("key").toCompletableFuture().join().reply();
 	}
 
 	private static long timeWith(Duration error) {

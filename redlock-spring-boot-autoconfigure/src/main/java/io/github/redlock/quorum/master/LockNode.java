@@ -84,9 +84,9 @@ public interface LockNode {
 
 	/**
 	 * Return what an {@link #acquire} by a new owner would reply, but grant nothing.
-	 * @return the reply; {@code Granted} means that all keys are free
+	 * @return the reply; {@code Granted} means that the key is free
 	 */
-	CompletionStage<TimedReply> inspect(List<String> keys);
+	CompletionStage<TimedReply> inspect(String key);
 
 	/**
 	 * Check whether this master would grant a free lock now. An implementation may
@@ -95,7 +95,7 @@ public interface LockNode {
 	 * @return the reply; {@code Granted} means that the master would grant the lock
 	 */
 	default CompletionStage<TimedReply> rehearse() {
-		return inspect(List.of("rehearsal"));
+		return inspect("rehearsal");
 	}
 
 	/**

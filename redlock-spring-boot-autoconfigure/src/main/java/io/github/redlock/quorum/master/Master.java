@@ -141,10 +141,10 @@ public final class Master implements MasterChannel.Listener {
 	}
 
 	/**
-	 * Ask who holds keys. A master with data replies even if it rejects writes.
+	 * Ask who holds a key. A master with data replies even if it rejects writes.
 	 */
-	public void inspect(List<String> keys, Consumer<AcquireReply> callback) {
-		sendUnlessSuspended(Priority.URGENT, NO_LOCK, () -> this.node.inspect(keys), vote(callback));
+	public void inspect(String key, Consumer<AcquireReply> callback) {
+		sendUnlessSuspended(Priority.URGENT, NO_LOCK, () -> this.node.inspect(key), vote(callback));
 	}
 
 	/**

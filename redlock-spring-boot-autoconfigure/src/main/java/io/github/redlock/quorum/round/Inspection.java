@@ -56,17 +56,16 @@ public final class Inspection {
 	}
 
 	/**
-	 * Find out who holds keys. They are free if a majority reports so. If a majority
-	 * answers, but the keys may be held because masters are missing, they count as held.
-	 * @return a future of the holder, or of {@code null} if the keys are free; it fails
-	 * if too few masters answer
+	 * Find out who holds a key. It is free if a majority reports so. If a majority
+	 * answers, but the key may be held because masters are missing, it counts as held.
+	 * @return a future of the holder, or of {@code null} if the key is free; it fails if
+	 * too few masters answer
 	 */
-	public CompletableFuture<@Nullable Busy> holder(List<String> keys) {
+	public CompletableFuture<@Nullable Busy> holder(String key) {
 		CompletableFuture<?> turn = (this.latest.size() < MAX_CONCURRENT) ? Futures.done() : this.latest.remove();
-		CompletableFuture<Replies> all = turn.exceptionally((failure) -> null)
-			.thenCompose((ended) -> askAll((master, callback) -> master.inspect(keys, callback)));
+		CompletableFuture<Replies> all = turn.exceptionally((failure) -> null).thenCompose((ended) -> inspect(key));
 		this.latest.add(all);
-		return all.thenApply((replies) -> requireQuorum(replies, keys).isWon() ? null : replies.holderOnAtLeast(1));
+		return all.thenApply((replies) -> requireQuorum(replies, key).isWon() ? null : replies.holderOnAtLeast(1));
 	}
 
 	/**
@@ -74,12 +73,16 @@ public final class Inspection {
 	 * @return a future of their owners, by master; it fails if too few masters answer
 	 */
 	public CompletableFuture<Map<Master, String>> owners(String key) {
-		return askAll((master, callback) -> master.inspect(List.of(key), callback))
-			.thenApply((replies) -> requireQuorum(replies, List.of(key)).likelyHolders());
+		return inspect(key).thenApply((replies) -> requireQuorum(replies, key).likelyHolders());
 	}
 
-	private Replies requireQuorum(Replies replies, List<String> keys) {
+	private CompletableFuture<Replies> inspect(String key) {
+		return askAll((master, callback) -> master.inspect(key, callback));
+	}
+
+	private Replies requireQuorum(Replies replies, String key) {
 		if (!replies.hasMajorityVoted()) {
+			List<String> keys = List.of(key);
 			throw new QuorumUnavailableException(
 					"No quorum to determine whether %s is locked: %d of %d masters must answer %s".formatted(keys,
 							this.quorum.majority(), this.quorum.size(), replies.describe("free")),

@@ -17,7 +17,6 @@
 package io.github.redlock.quorum.round;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.quorum.master.Master;
@@ -37,7 +36,7 @@ public final class MasterWatch {
 
 	private static final Duration ADMISSION_INTERVAL = Duration.ofMillis(50);
 
-	private static final List<String> ANY_KEY = List.of("checkup");
+	private static final String ANY_KEY = "checkup";
 
 	private final Quorum quorum;
 

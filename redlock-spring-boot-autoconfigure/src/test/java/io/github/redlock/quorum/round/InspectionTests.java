@@ -120,7 +120,7 @@ class InspectionTests {
 
 	private static CompletableFuture<@Nullable Busy> inspect(RecordingMaster... masters) {
 		Quorum quorum = RecordingMaster.quorum(List.of(masters), SETTINGS, Clocks.system(), NEVER);
-		return quorum.loop().submit(() -> new Inspection(quorum).holder(List.of("a")));
+		return quorum.loop().submit(() -> new Inspection(quorum).holder("a"));
 	}
 
 	private static Collection<String> owners(RecordingMaster... masters) {

@@ -90,7 +90,7 @@ final class RecordingMaster implements InvocationHandler {
 	}
 
 	static void inspect(Quorum quorum, int index) {
-		quorum.loop().execute(() -> quorum.masters().get(index).inspect(List.of("key"), (reply) -> {
+		quorum.loop().execute(() -> quorum.masters().get(index).inspect("key", (reply) -> {
 		}));
 	}
 
