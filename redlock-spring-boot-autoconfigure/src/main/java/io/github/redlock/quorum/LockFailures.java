@@ -66,10 +66,9 @@ final class LockFailures {
 				.formatted(KeyLists.abbreviate(keys), holder, holder.queue().others(), tried);
 			return new LockBusyException(message, keys, holder.instance(), holder.remaining(), holder.queue().others());
 		}
-		return new LockBusyException(
-				"The lock on " + KeyLists.abbreviate(keys) + " is still held or reserved elsewhere " + tried + " "
-						+ lost.replies().describe("granted"),
-				keys, null, null, (int) lost.replies().max((reply) -> reply.queue().others()));
+		return new LockBusyException("The lock on " + KeyLists.abbreviate(keys)
+				+ " is still held or reserved elsewhere " + tried + " " + lost.replies().describe("granted"), keys,
+				null, null, lost.replies().longestQueue());
 	}
 
 	private static QuorumUnavailableException unavailable(List<String> keys, Round lost, String tried, Quorum quorum) {

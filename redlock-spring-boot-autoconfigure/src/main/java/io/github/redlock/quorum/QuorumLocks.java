@@ -193,8 +193,8 @@ public final class QuorumLocks implements AutoCloseable {
 	 * {@link QuorumUnavailableException} if too few masters answer.
 	 */
 	public CompletableFuture<@Nullable LockHolder> inspect(String key) {
-		return this.loop.submitForCaller(() -> this.inspection.holder(key))
-			.thenApplyAsync((holder) -> (holder != null) ? holder.asHolderOf(key) : null, this.notifier.callbacks());
+		return Futures.continuedOn(this.loop.submitForCaller(() -> this.inspection.holder(key)),
+				this.notifier.callbacks());
 	}
 
 	/**

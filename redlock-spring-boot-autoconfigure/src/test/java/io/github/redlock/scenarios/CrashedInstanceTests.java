@@ -81,6 +81,19 @@ class CrashedInstanceTests {
 	}
 
 	@Test
+	void inspectionDoesNotGuessBetweenAnOrphanedLockAndTheHolder() {
+		orphanLock();
+		try (Wire third = new Wire(this.masters.get(2));
+				Instance instance = Instance.start(nodesWith(third), "redlock.node-timeout=1s");
+				Instance holder = Instance.start(this.masters.nodes(), "redlock.instance-name=holder");
+				Lease lease = holder.lock(this.key).acquire()) {
+			assertThat(instance.client().inspect(this.key).orElseThrow().instance()).isEqualTo("holder");
+			third.delayAnswers(Duration.ofSeconds(3));
+			assertThat(instance.client().inspect(this.key).orElseThrow().instance()).isNull();
+		}
+	}
+
+	@Test
 	void singleAttemptEndsOnceAMajorityNamesTheHolderOfTheLastKey() {
 		assertThat(attemptOrphanedAndHeldKey(Duration.ofSeconds(3), this.key, this.held))
 			.hasMessageContaining("is held by holder")

@@ -18,6 +18,8 @@ package io.github.redlock.quorum.round;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
+import io.github.redlock.LockHolder;
 import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.Busy;
@@ -61,11 +64,25 @@ public final class Inspection {
 	 * @return a future of the holder, or of {@code null} if the key is free; it fails if
 	 * too few masters answer
 	 */
-	public CompletableFuture<@Nullable Busy> holder(String key) {
+	public CompletableFuture<@Nullable LockHolder> holder(String key) {
 		CompletableFuture<?> turn = (this.latest.size() < MAX_CONCURRENT) ? Futures.done() : this.latest.remove();
 		CompletableFuture<Replies> all = turn.exceptionally((failure) -> null).thenCompose((ended) -> inspect(key));
 		this.latest.add(all);
-		return all.thenApply((replies) -> requireQuorum(replies, key).isWon() ? null : replies.holderOnAtLeast(1));
+		return all.thenApply((replies) -> requireQuorum(replies, key).isWon() ? null : holderOf(key, replies));
+	}
+
+	// never guesses between owners, since an operator may stop the instance that is named
+	private static @Nullable LockHolder holderOf(String key, Replies replies) {
+		List<Busy> likely = replies.likelyHolders().keySet().stream().map(replies::of).map(Busy.class::cast).toList();
+		boolean unambiguous = replies.isHeldOnMajority() || likely.stream().allMatch(Busy::isForeign)
+				|| likely.stream().map(Busy::owner).distinct().count() == 1;
+		if (unambiguous) {
+			Busy holder = replies.holderOnAtLeast(1);
+			return (holder != null) ? holder.asHolderOf(key) : null;
+		}
+		Busy lastToExpire = Collections.max(likely, Comparator.comparing(Replies::freeAfter));
+		return new LockHolder(key, null, null, lastToExpire.remaining(), replies.max(AcquireReply::token),
+				replies.longestQueue());
 	}
 
 	/**

@@ -100,6 +100,13 @@ public final class Replies {
 		return max((reply) -> reply.queue().lastTicket());
 	}
 
+	/**
+	 * Return the largest number of other processes that wait on any master.
+	 */
+	public int longestQueue() {
+		return (int) max((reply) -> reply.queue().others());
+	}
+
 	int missing() {
 		return this.replies.length - count((reply) -> true);
 	}
@@ -250,7 +257,7 @@ public final class Replies {
 		return (votes() == 0) ? NEVER : ends.get(Math.max(needed, 1) - 1);
 	}
 
-	private static Duration freeAfter(AcquireReply reply) {
+	static Duration freeAfter(AcquireReply reply) {
 		Duration remaining = reply.isRefusal() ? reply.remaining() : null;
 		return (reply instanceof Granted) ? Duration.ZERO : Objects.requireNonNullElse(remaining, NEVER);
 	}

@@ -21,6 +21,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import io.github.redlock.LockHolder;
 import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
@@ -46,11 +47,38 @@ class InspectionTests {
 
 	private static final Granted FREE = new Granted(1);
 
-	private static final Busy HELD = new Busy(Duration.ofSeconds(5), 1, "owner", QueueState.NONE, null, false);
+	private static final Busy HELD = new Busy(Duration.ofSeconds(5), 1, "owner", QueueState.NONE, "owner", false);
+
+	private static final LockHolder HOLDER = HELD.asHolderOf("a");
 
 	@Test
 	void reportsTheHolderEvenIfAMasterIsMissing() {
-		assertThat(inspect(failing(), answering(HELD), answering(FREE))).isCompletedWithValue(HELD);
+		assertThat(inspect(failing(), answering(HELD), answering(FREE))).isCompletedWithValue(HOLDER);
+	}
+
+	@Test
+	void namesNoInstanceIfTheRepliesFitSeveralHolders() {
+		LockHolder unknown = new LockHolder("a", null, null, HELD.remaining(), HELD.token(), 0);
+		assertThat(inspect(failing(), heldBy("holder"), heldBy("orphan"))).isCompletedWithValue(unknown);
+		assertThat(inspect(failing(), failing(), heldBy("holder"), heldBy("orphan"), heldBy("orphan")))
+			.isCompletedWithValue(unknown);
+		assertThat(inspect(heldBy("one"), heldBy("two"), heldBy("three"))).isCompletedWithValue(unknown);
+	}
+
+	@Test
+	void reportsTheLargestFiguresOfSeveralPossibleHolders() {
+		Busy brief = new Busy(Duration.ofSeconds(1), 7, "other", new QueueState(3, 1), "other", false);
+		assertThat(inspect(failing(), answering(brief), answering(HELD)))
+			.isCompletedWithValue(new LockHolder("a", null, null, HELD.remaining(), 7, 3));
+		Busy endless = new Busy(null, 0, "a:1", QueueState.NONE, "the Redisson client a:1", true);
+		assertThat(inspect(failing(), answering(HELD), answering(endless)))
+			.isCompletedWithValue(new LockHolder("a", null, null, null, 1, 0));
+	}
+
+	@Test
+	void namesTheOnlyOwnerThatCanHaveAMajority() {
+		assertThat(inspect(failing(), heldBy("contender"), answering(HELD), answering(HELD), answering(FREE)))
+			.isCompletedWithValue(HOLDER);
 	}
 
 	@Test
@@ -60,9 +88,9 @@ class InspectionTests {
 
 	@Test
 	void ignoresATokenThatOnlyOneMasterHasStored() {
-		assertThat(inspect(heldWith(1000), answering(HELD), answering(HELD))).isCompletedWithValue(HELD);
-		assertThat(inspect(heldWith(0), answering(HELD), answering(HELD))).isCompletedWithValue(HELD);
-		assertThat(inspect(heldWith(1000), answering(HELD), answering(FREE))).isCompletedWithValue(HELD);
+		assertThat(inspect(heldWith(1000), answering(HELD), answering(HELD))).isCompletedWithValue(HOLDER);
+		assertThat(inspect(heldWith(0), answering(HELD), answering(HELD))).isCompletedWithValue(HOLDER);
+		assertThat(inspect(heldWith(1000), answering(HELD), answering(FREE))).isCompletedWithValue(HOLDER);
 	}
 
 	@Test
@@ -71,21 +99,24 @@ class InspectionTests {
 		Busy second = new Busy(HELD.remaining(), 0, "b:1", QueueState.NONE, "the Redisson client b:1", true);
 		Busy third = new Busy(HELD.remaining(), 0, "c:1", QueueState.NONE, "the Redisson client c:1", true);
 		assertThat(inspect(answering(HELD), answering(HELD), answering(first), answering(second), answering(third)))
-			.isCompletedWithValueMatching(Busy::isForeign);
+			.isCompletedWithValueMatching((holder) -> String.valueOf(holder.instance()).contains("Redisson"));
+		assertThat(inspect(failing(), failing(), answering(first), answering(second), answering(FREE)))
+			.isCompletedWithValue(first.asHolderOf("a"));
 	}
 
 	@Test
 	void reportsTheForeignOwnerThatHasAMajority() {
 		Busy holder = new Busy(HELD.remaining(), 0, "a:1", QueueState.NONE, "the Redisson client a:1", true);
 		Busy contender = new Busy(HELD.remaining(), 0, "b:1", QueueState.NONE, "the Redisson client b:1", true);
-		assertThat(inspect(answering(holder), answering(contender), answering(holder))).isCompletedWithValue(holder);
+		assertThat(inspect(answering(holder), answering(contender), answering(holder)))
+			.isCompletedWithValue(holder.asHolderOf("a"));
 	}
 
 	@Test
 	void ignoresWaitersThatOnlyOneMasterReports() {
 		Busy crowded = new Busy(HELD.remaining(), HELD.token(), HELD.owner(), new QueueState(4, 1), null, false);
-		assertThat(inspect(answering(HELD), answering(crowded), answering(HELD))).isCompletedWithValue(HELD);
-		assertThat(inspect(answering(crowded), answering(HELD), answering(FREE))).isCompletedWithValue(HELD);
+		assertThat(inspect(answering(HELD), answering(crowded), answering(HELD))).isCompletedWithValue(HOLDER);
+		assertThat(inspect(answering(crowded), answering(HELD), answering(FREE))).isCompletedWithValue(HOLDER);
 	}
 
 	@Test
@@ -107,7 +138,7 @@ class InspectionTests {
 	}
 
 	private static RecordingMaster heldBy(String owner) {
-		return answering(new Busy(HELD.remaining(), HELD.token(), owner, QueueState.NONE, null, false));
+		return answering(new Busy(HELD.remaining(), HELD.token(), owner, QueueState.NONE, owner, false));
 	}
 
 	private static RecordingMaster heldWith(long token) {
@@ -118,7 +149,7 @@ class InspectionTests {
 		return RecordingMaster.answering(reply);
 	}
 
-	private static CompletableFuture<@Nullable Busy> inspect(RecordingMaster... masters) {
+	private static CompletableFuture<@Nullable LockHolder> inspect(RecordingMaster... masters) {
 		Quorum quorum = RecordingMaster.quorum(List.of(masters), SETTINGS, Clocks.system(), NEVER);
 		return quorum.loop().submit(() -> new Inspection(quorum).holder("a"));
 	}
