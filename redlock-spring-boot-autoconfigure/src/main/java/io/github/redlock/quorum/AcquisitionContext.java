@@ -61,14 +61,17 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 	}
 
 	/**
-	 * Return for how long callers of this process hold any of the keys.
-	 * @return the time, or {@code null} if none has a valid lease
+	 * Return for how long callers of this process hold any of the keys. A closed lease
+	 * counts until its lock is released, which may be deferred.
+	 * @return the time, or {@code null} if none holds any
 	 */
 	@Nullable Duration remainingOfLeaseOn(List<String> keys) {
 		return firstCallers(keys).map(Acquisition::held)
 			.filter(Objects::nonNull)
-			.filter(HeldLease::isValid)
-			.map((held) -> Durations.max(held.remaining(), held.options().atLeast().minus(held.heldByMonotonicClock())))
+			.filter((held) -> !held.isLost())
+			.map((held) -> Durations.max(held.remainingEvenIfClosed(),
+					held.options().atLeast().minus(held.heldByMonotonicClock())))
+			.filter((remaining) -> !remaining.isNegative())
 			.max(Duration::compareTo)
 			.orElse(null);
 	}

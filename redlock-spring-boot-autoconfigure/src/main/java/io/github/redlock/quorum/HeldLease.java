@@ -160,12 +160,12 @@ final class HeldLease implements Lease {
 	// synchronized, so that no renewal extends a lease that was found to have expired
 	@Override
 	public synchronized Duration remaining() {
-		if (this.state != State.HELD) {
-			return Duration.ZERO;
-		}
+		return (this.state == State.HELD) ? Durations.max(Duration.ZERO, remainingEvenIfClosed()) : Duration.ZERO;
+	}
+
+	synchronized Duration remainingEvenIfClosed() {
 		Moment now = this.quorum.clocks().now();
-		Duration left = this.options.limitToMaxHold(this.grant.remainingAt(now), this.grant.start().until(now));
-		return Durations.max(Duration.ZERO, left);
+		return this.options.limitToMaxHold(this.grant.remainingAt(now), this.grant.start().until(now));
 	}
 
 	@Override

@@ -303,9 +303,7 @@ final class LeaseKeeper {
 			return releaseNow(minimum);
 		}
 		Moment closed = this.quorum.clocks().now();
-		Duration longest = this.lease.options()
-			.limitToMaxHold(this.lease.grant().remainingAt(closed), this.lease.age());
-		completeWithin(longest, work);
+		completeWithin(this.lease.remainingEvenIfClosed(), work);
 		CompletableFuture<Void> deferred = work.thenCompose((ended) -> this.quorum.loop()
 			.submitRelease(() -> releaseNow(minimum.minusNanos(this.quorum.clocks().nanoTime() - closed.nanos()))));
 		return this.lease.isLost() ? Futures.done() : deferred;

@@ -98,6 +98,22 @@ class DeferredReleaseTests {
 	}
 
 	@Test
+	void callersInTheSameProcessLearnThatItStillHoldsTheLock() {
+		Lease lease = acquire(this.process).join();
+		lease.deferRelease(this.work);
+		Duration remaining = lease.remaining().minusSeconds(3);
+		lease.closeAsync();
+		acquire(this.process);
+		this.world.run(Duration.ofSeconds(3));
+		assertThat(this.process.waiting()).singleElement().returns(remaining, LockWaiter::remaining);
+		assertThat(this.process.acquireAsync(List.of("a"), OPTIONS.withWaitFor(Duration.ZERO)))
+			.failsWithin(Duration.ZERO)
+			.withThrowableThat()
+			.withMessageContainingAll("held by another caller in this instance",
+					"another " + remaining.toMillis() + " ms");
+	}
+
+	@Test
 	void workThatHasEndedDoesNotDelayTheRelease() {
 		Lease lease = acquire(this.process).join();
 		lease.deferRelease(this.work);
