@@ -207,10 +207,12 @@ public final class QuorumLocks implements AutoCloseable {
 	}
 
 	/**
-	 * Return the locks that this process holds, in no particular order.
+	 * Return the locks that this process holds, in no particular order. One that has just
+	 * ended may be among them, with no time remaining.
 	 */
 	public List<HeldLock> held() {
-		return this.notifier.held()
+		// copied first, so that a lease and its successor never both have time remaining
+		return List.copyOf(this.notifier.held())
 			.stream()
 			.map((lease) -> new HeldLock(lease.name(), lease.keys(), lease.age(), lease.remaining(), lease.token()))
 			.toList();

@@ -85,9 +85,10 @@ public class RedLockEndpoint {
 	@ReadOperation
 	public Description describe() {
 		List<MasterStatus> masters = this.locks.checkMasters().join();
+		List<HeldLock> held = this.locks.held().stream().filter((lock) -> !lock.remaining().isZero()).toList();
 		return new Description(
 				new QuorumDescription(masters.size(), MasterStatus.countVoting(masters), this.locks.majority()),
-				masters, this.locks.held(), this.locks.waiting());
+				masters, held, this.locks.waiting());
 	}
 
 	/**

@@ -25,6 +25,8 @@ import io.github.redlock.Lease;
 import io.github.redlock.RedLockClient;
 import io.github.redlock.autoconfigure.MasterProbe;
 import io.github.redlock.autoconfigure.RedLockAutoConfiguration;
+import io.github.redlock.quorum.HeldLock;
+import io.github.redlock.quorum.QuorumLocks;
 import io.github.redlock.quorum.master.MasterStatus.Condition;
 import io.github.redlock.test.EmbeddedRedLock;
 import io.github.redlock.test.RedisMasters;
@@ -99,6 +101,16 @@ class RedLockEndpointTests {
 			assertThat(description.held()).isEmpty();
 			assertThat(description.waiting()).isEmpty();
 		});
+	}
+
+	@Test
+	void omitsALeaseThatHasJustPassedItsLockOn() {
+		HeldLock closed = new HeldLock(null, List.of("a"), Duration.ofMillis(1), Duration.ZERO, 1);
+		HeldLock successor = new HeldLock(null, List.of("a"), Duration.ZERO, Duration.ofSeconds(29), 2);
+		QuorumLocks locks = mock();
+		given(locks.checkMasters()).willReturn(CompletableFuture.completedFuture(List.of()));
+		given(locks.held()).willReturn(List.of(closed, successor));
+		assertThat(new RedLockEndpoint(locks, mock()).describe().held()).containsExactly(successor);
 	}
 
 	@Test
