@@ -102,13 +102,16 @@ function showLocks(state) {
       : state.found ? 'No held lock matches this text.' : 'No locks have been found.';
 }
 
+function describeLock(lock) {
+  const age = lock.dated ? ` for ${heldFor(lock)}` : '';
+  const expiry = lock.remaining == null ? 'never expires' : `expires in ${duration(lock.remaining)} unless it is renewed`;
+  return `${lock.key} is held by ${lock.instance ?? 'an unknown instance'}${age}, and ${expiry}. Waiting instances: ${lock.waiting}.`;
+}
+
 function showAnswer(answer) {
   find('answer').hidden = !answer;
   if (answer) {
-    find('answer').textContent = answer.problem ?? (answer.lock
-      ? `${answer.key} is held by ${answer.lock.instance ?? 'an unknown instance'} for ${heldFor(answer.lock)}, and expires in `
-        + `${duration(answer.lock.remaining)} unless it is renewed. Waiting instances: ${answer.lock.waiting}.`
-      : `${answer.key} is free.`);
+    find('answer').textContent = answer.problem ?? (answer.lock ? describeLock(answer.lock) : `${answer.key} is free.`);
   }
 }
 

@@ -169,6 +169,17 @@ class BrowserTests {
 		press("buying");
 	}
 
+	@Test
+	void consoleDescribesOnlyWhatItKnowsOfALock() {
+		await(() -> inConsole("quorum").contains("can be acquired"));
+		this.browser.switchTo().frame(0);
+		assertThat(this.browser.executeScript("return describeLock({key: 'a', waiting: 0})"))
+			.isEqualTo("a is held by an unknown instance, and never expires. Waiting instances: 0.");
+		String known = "{key: 'a', instance: 'shop', dated: true, token: Date.now() * 1000, remaining: 5000, waiting: 2}";
+		assertThat(this.browser.executeScript("return describeLock(" + known + ")")).asString()
+			.matches("a is held by shop for \\d.*, and expires in 5.* unless it is renewed. Waiting instances: 2.");
+	}
+
 	private void press(String id) {
 		// the page adds the buttons of the masters after it has loaded
 		await(() -> this.browser.findElements(By.id(id)).stream().anyMatch(WebElement::isEnabled));
