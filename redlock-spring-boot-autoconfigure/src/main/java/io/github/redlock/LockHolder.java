@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The holder of a lock, according to the masters that have answered. If their replies fit
  * several holders, {@code instance} and {@code since} are {@code null}, and
- * {@code remaining} is the longest time that any of them has left.
+ * {@code remaining} is the longest time that any of them has left. Plain Redisson clients
+ * count as one holder.
  *
  * @param key the key, without the prefix of the property {@code redlock.key-prefix}
  * @param instance the name of the holder's instance, a description of a plain Redisson

@@ -62,7 +62,7 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 
 	/**
 	 * Return for how long callers of this process hold any of the keys. A closed lease
-	 * counts until its lock is released, which may be deferred.
+	 * counts while its release is deferred.
 	 * @return the time, or {@code null} if none holds any
 	 */
 	@Nullable Duration remainingOfLeaseOn(List<String> keys) {

@@ -71,14 +71,17 @@ public final class Inspection {
 		return all.thenApply((replies) -> requireQuorum(replies, key).isWon() ? null : holderOf(key, replies));
 	}
 
-	// never guesses between owners, since an operator may stop the instance that is named
+	// never guesses between instances, since an operator may stop the one that is named
 	private static @Nullable LockHolder holderOf(String key, Replies replies) {
 		List<Busy> likely = replies.likelyHolders().keySet().stream().map(replies::of).map(Busy.class::cast).toList();
+		Busy mostNamed = replies.holderOnAtLeast(1);
+		if (mostNamed == null) {
+			return null;
+		}
 		boolean unambiguous = replies.isHeldOnMajority() || likely.stream().allMatch(Busy::isForeign)
 				|| likely.stream().map(Busy::owner).distinct().count() == 1;
 		if (unambiguous) {
-			Busy holder = replies.holderOnAtLeast(1);
-			return (holder != null) ? holder.asHolderOf(key) : null;
+			return mostNamed.asHolderOf(key);
 		}
 		Busy lastToExpire = Collections.max(likely, Comparator.comparing(Replies::freeAfter));
 		return new LockHolder(key, null, null, lastToExpire.remaining(), replies.max(AcquireReply::token),

@@ -208,8 +208,8 @@ public final class Replies {
 	}
 
 	/**
-	 * Return the owners that may hold the lock on a majority, those that most masters
-	 * name, and all foreign ones, by the masters that name them.
+	 * Return by master each owner that may have a majority, is named most often, or is
+	 * foreign.
 	 */
 	Map<Master, String> likelyHolders() {
 		Map<Master, String> owners = new LinkedHashMap<>();
