@@ -24,7 +24,6 @@ import io.github.redlock.RedLockListener;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
-import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
 
 /**
@@ -35,49 +34,42 @@ import org.springframework.context.event.ContextRefreshedEvent;
 class EventPublishingListener
 		implements RedLockListener, SmartInitializingSingleton, ApplicationListener<ContextRefreshedEvent> {
 
-	private final ApplicationContext context;
-
 	private final LockEventMulticaster events;
 
 	EventPublishingListener(ApplicationContext context) {
-		this.context = context;
 		this.events = new LockEventMulticaster(context);
 	}
 
 	@Override
 	public void afterSingletonsInstantiated() {
-		this.events.addApplicationListeners(this.context);
+		this.events.addApplicationListeners();
 	}
 
 	// some listeners are registered after the singletons have been instantiated
 	@Override
 	public void onApplicationEvent(ContextRefreshedEvent event) {
-		this.events.addApplicationListeners(this.context);
+		this.events.addApplicationListeners();
 	}
 
 	@Override
 	public void acquired(Lease lease) {
-		publish(new RedLockEvent.Acquired(lease));
+		this.events.publish(new RedLockEvent.Acquired(lease));
 	}
 
 	@Override
 	public void busy(LockBusyException failure) {
-		publish(new RedLockEvent.Busy(failure.getKeys(), failure.getHolder(), failure.getRemaining(),
+		this.events.publish(new RedLockEvent.Busy(failure.getKeys(), failure.getHolder(), failure.getRemaining(),
 				failure.getOthersWaiting()));
 	}
 
 	@Override
 	public void released(Lease lease) {
-		publish(new RedLockEvent.Released(lease));
+		this.events.publish(new RedLockEvent.Released(lease));
 	}
 
 	@Override
 	public void lost(Lease lease) {
-		publish(new RedLockEvent.Lost(lease));
-	}
-
-	private void publish(RedLockEvent event) {
-		this.events.multicastEvent(new PayloadApplicationEvent<>(this.context, event));
+		this.events.publish(new RedLockEvent.Lost(lease));
 	}
 
 }

@@ -16,6 +16,11 @@
 
 package io.github.redlock.autoconfigure;
 
+import java.util.Collection;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.github.redlock.RedLockEvent;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.BeanFactoryUtils;
@@ -35,24 +40,50 @@ class LockEventMulticaster extends SimpleApplicationEventMulticaster {
 	private static final ResolvableType OTHER_EVENT = ResolvableType.forClassWithGenerics(PayloadApplicationEvent.class,
 			OtherEvent.class);
 
+	private final ApplicationContext context;
+
+	/**
+	 * Replaced when listeners are added, so that a lookup in progress cannot hide them.
+	 */
+	private volatile Set<Class<?>> typesWithoutListeners = ConcurrentHashMap.newKeySet();
+
 	LockEventMulticaster(ApplicationContext context) {
+		this.context = context;
 		setBeanFactory(context.getAutowireCapableBeanFactory());
 	}
 
 	/**
-	 * Add the listeners of a context and its ancestors.
-	 * @param context the context
+	 * Add the listeners of the context and its ancestors.
 	 */
-	void addApplicationListeners(ApplicationContext context) {
-		for (ApplicationContext next = context; next != null; next = next.getParent()) {
+	void addApplicationListeners() {
+		for (ApplicationContext next = this.context; next != null; next = next.getParent()) {
 			if (next instanceof AbstractApplicationContext publishing) {
 				publishing.getApplicationListeners().forEach(this::addApplicationListener);
 			}
 		}
-		for (String name : BeanFactoryUtils.beanNamesForTypeIncludingAncestors(context, ApplicationListener.class, true,
-				false)) {
+		for (String name : BeanFactoryUtils.beanNamesForTypeIncludingAncestors(this.context, ApplicationListener.class,
+				true, false)) {
 			addApplicationListenerBean(name);
 		}
+		this.typesWithoutListeners = ConcurrentHashMap.newKeySet();
+	}
+
+	/**
+	 * Deliver an event. Most applications have no listeners, so their locks do not pay
+	 * for resolving the generic type of each event.
+	 * @param payload the event
+	 */
+	void publish(RedLockEvent payload) {
+		Set<Class<?>> skipped = this.typesWithoutListeners;
+		if (skipped.contains(payload.getClass())) {
+			return;
+		}
+		PayloadApplicationEvent<RedLockEvent> event = new PayloadApplicationEvent<>(this.context, payload);
+		Collection<ApplicationListener<?>> listeners = getApplicationListeners(event, event.getResolvableType());
+		if (listeners.isEmpty()) {
+			skipped.add(payload.getClass());
+		}
+		listeners.forEach((listener) -> invokeListener(listener, event));
 	}
 
 	@Override

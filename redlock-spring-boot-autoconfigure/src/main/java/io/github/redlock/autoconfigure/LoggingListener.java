@@ -24,7 +24,6 @@ import io.github.redlock.RedLockListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
-import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * Logs lost leases at WARN and all other events at DEBUG. The fields for structured
@@ -42,6 +41,9 @@ class LoggingListener implements RedLockListener {
 
 	@Override
 	public void busy(LockBusyException failure) {
+		if (!logger.isDebugEnabled()) {
+			return;
+		}
 		logger.atDebug()
 			.addKeyValue("redlock.key", String.join(",", failure.getKeys()))
 			.addKeyValue("redlock.holder", Objects.requireNonNullElse(failure.getHolder(), "unknown"))
@@ -61,8 +63,11 @@ class LoggingListener implements RedLockListener {
 	}
 
 	private static void log(Level level, String outcome, Lease lease, String message) {
-		LoggingEventBuilder event = logger.atLevel(level);
-		event.addKeyValue("redlock.name", Objects.requireNonNullElse(lease.name(), "none"))
+		if (!logger.isEnabledForLevel(level)) {
+			return;
+		}
+		logger.atLevel(level)
+			.addKeyValue("redlock.name", Objects.requireNonNullElse(lease.name(), "none"))
 			.addKeyValue("redlock.key", String.join(",", lease.keys()))
 			.addKeyValue("redlock.token", lease.token())
 			.addKeyValue("redlock.outcome", outcome)

@@ -1,0 +1,131 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.autoconfigure;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+import io.github.redlock.Lease;
+import io.github.redlock.RedLockEvent;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.PayloadApplicationEvent;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.ResolvableType;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
+
+/**
+ * Tests for {@link LockEventMulticaster}.
+ */
+class LockEventMulticasterTests {
+
+	private static final RedLockEvent.Busy BUSY = new RedLockEvent.Busy(List.of("a"), null, null, null);
+
+	private final GenericApplicationContext context = new GenericApplicationContext();
+
+	private final List<RedLockEvent> received = new ArrayList<>();
+
+	private LockEventMulticaster multicaster;
+
+	private Runnable afterFirstLookup = () -> {
+	};
+
+	private int lookups;
+
+	@BeforeEach
+	void start() {
+		this.context.refresh();
+		this.multicaster = new LockEventMulticaster(this.context) {
+
+			@Override
+			protected Collection<ApplicationListener<?>> getApplicationListeners(ApplicationEvent event,
+					ResolvableType type) {
+				Collection<ApplicationListener<?>> listeners = super.getApplicationListeners(event, type);
+				if (++LockEventMulticasterTests.this.lookups == 1) {
+					LockEventMulticasterTests.this.afterFirstLookup.run();
+				}
+				return listeners;
+			}
+
+		};
+	}
+
+	@AfterEach
+	void close() {
+		this.context.close();
+	}
+
+	@Test
+	void typeWithoutListenersIsLookedUpOnce() {
+		this.multicaster.publish(BUSY);
+		this.multicaster.publish(BUSY);
+		assertThat(this.lookups).isOne();
+	}
+
+	@Test
+	void typeWithoutListenersDoesNotAffectOtherTypes() {
+		addListener();
+		this.multicaster.publish(new RedLockEvent.Acquired(mock(Lease.class)));
+		this.multicaster.publish(BUSY);
+		this.multicaster.publish(BUSY);
+		assertThat(this.received).containsExactly(BUSY, BUSY);
+	}
+
+	@Test
+	void listenerThatIsAddedAfterAnEventReceivesTheNextOne() {
+		this.multicaster.publish(BUSY);
+		addListener();
+		this.multicaster.publish(BUSY);
+		assertThat(this.received).containsExactly(BUSY);
+	}
+
+	@Test
+	void listenerThatIsAddedDuringALookupReceivesTheNextEvent() {
+		this.afterFirstLookup = this::addListener;
+		this.multicaster.publish(BUSY);
+		this.multicaster.publish(BUSY);
+		assertThat(this.received).containsExactly(BUSY);
+	}
+
+	private void addListener() {
+		this.context.addApplicationListener(new BusyListener(this.received));
+		this.multicaster.addApplicationListeners();
+	}
+
+	private static final class BusyListener implements ApplicationListener<PayloadApplicationEvent<RedLockEvent.Busy>> {
+
+		private final List<RedLockEvent> received;
+
+		BusyListener(List<RedLockEvent> received) {
+			this.received = received;
+		}
+
+		@Override
+		public void onApplicationEvent(PayloadApplicationEvent<RedLockEvent.Busy> event) {
+			this.received.add(event.getPayload());
+		}
+
+	}
+
+}
