@@ -68,14 +68,15 @@ public final class Inspection {
 		CompletableFuture<?> turn = (this.latest.size() < MAX_CONCURRENT) ? Futures.done() : this.latest.remove();
 		CompletableFuture<Replies> all = turn.exceptionally((failure) -> null).thenCompose((ended) -> inspect(key));
 		this.latest.add(all);
-		return all.thenApply((replies) -> requireQuorum(replies, key).isWon() ? null : holderOf(key, replies));
+		return all.thenApply((replies) -> holderOf(key, requireQuorum(replies, key)));
 	}
 
 	// never guesses between instances, since an operator may stop the one that is named
 	private static @Nullable LockHolder holderOf(String key, Replies replies) {
 		List<Busy> likely = replies.likelyHolders().keySet().stream().map(replies::of).map(Busy.class::cast).toList();
-		Busy mostNamed = replies.holderOnAtLeast(1);
-		if (mostNamed == null) {
+		Busy mostNamed = replies.mostNamedHolder();
+		boolean freeOnMajority = replies.isWon();
+		if (freeOnMajority || mostNamed == null) {
 			return null;
 		}
 		boolean unambiguous = replies.isHeldOnMajority() || likely.stream().allMatch(Busy::isForeign)

@@ -227,10 +227,9 @@ public final class Replies {
 	 * foreign ones count as one holder: Redisson's Redlock has another owner on each
 	 * master.
 	 * @return the reply with the median token, and among those the median queue, since a
-	 * single master may have missed a request; {@code null} if too few masters name the
-	 * same holder
+	 * single master may have missed a request; {@code null} if no master names one
 	 */
-	@Nullable Busy holderOnAtLeast(int masters) {
+	@Nullable Busy mostNamedHolder() {
 		boolean joinForeign = !isMajority(heldByOneOwner());
 		Map<String, List<Busy>> byHolder = Arrays.stream(this.replies)
 			.filter(Busy.class::isInstance)
@@ -238,7 +237,7 @@ public final class Replies {
 			.sorted(Comparator.comparingLong(Busy::token).thenComparingInt((busy) -> busy.queue().others()))
 			.collect(Collectors.groupingBy((busy) -> (joinForeign && busy.isForeign()) ? "foreign" : busy.owner()));
 		List<Busy> most = byHolder.values().stream().max(Comparator.comparingInt(List::size)).orElse(List.of());
-		return (most.size() >= masters) ? most.get((most.size() - 1) / 2) : null;
+		return most.isEmpty() ? null : most.get((most.size() - 1) / 2);
 	}
 
 	/**

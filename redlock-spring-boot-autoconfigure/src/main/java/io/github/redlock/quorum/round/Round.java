@@ -305,7 +305,8 @@ public final class Round {
 	 * Return the holder to which this round was lost, if a majority names it.
 	 */
 	public @Nullable Busy holder() {
-		return this.verdict.join().isContended() ? this.replies.holderOnAtLeast(this.quorum.majority()) : null;
+		return (this.verdict.join().isContended() && this.replies.isHeldOnMajority()) ? this.replies.mostNamedHolder()
+				: null;
 	}
 
 	/**
