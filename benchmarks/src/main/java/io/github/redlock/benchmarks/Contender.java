@@ -20,12 +20,15 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.github.redlock.RedLockClient;
@@ -43,6 +46,8 @@ public final class Contender {
 
 	private static final String KEY = "hand-over";
 
+	private static final String FREE_KEY = KEY + ":" + ProcessHandle.current().pid();
+
 	private Contender() {
 	}
 
@@ -58,34 +63,38 @@ public final class Contender {
 	 */
 	static Process start(Candidate candidate, String nodes, int threads, long begin, long length) throws IOException {
 		return candidate.start("512m", Contender.class, nodes, Integer.toString(threads), Long.toString(begin),
-				Long.toString(length));
+				Long.toString(length), System.getProperty("probe", "false"));
 	}
 
 	/**
 	 * Wait for the results of a JVM.
 	 * @param worker its process
 	 * @param holds receives the turns of its threads
-	 * @param roundTrips receives the milliseconds in which it has acquired a free lock
+	 * @param roundTrips receives the times in which it has acquired a free lock
 	 * @throws IOException if they cannot be read
 	 */
-	static void read(Process worker, List<Hold> holds, List<Double> roundTrips) throws IOException {
+	static void read(Process worker, List<Hold> holds, List<RoundTrip> roundTrips) throws IOException {
 		try (BufferedReader output = new BufferedReader(new InputStreamReader(worker.getInputStream()))) {
 			output.lines().map((line) -> line.split(" ")).forEach((words) -> {
 				if (words[0].equals("hold")) {
 					holds.add(Hold.parse(words));
 				}
 				else if (words[0].equals("round-trip")) {
-					roundTrips.add(Long.parseLong(words[1]) / 1e6);
+					// an earlier version may name no period
+					String period = (words.length > 2) ? words[2] : RoundTrip.AFTERWARDS;
+					roundTrips.add(new RoundTrip(period, Long.parseLong(words[1]) / 1e6));
 				}
 			});
 		}
 	}
 
 	public static void main(String[] args) throws Exception {
-		work(args[0], args[1], Integer.parseInt(args[2]), Long.parseLong(args[3]), Long.parseLong(args[4]));
+		work(args[0], args[1], Integer.parseInt(args[2]), Long.parseLong(args[3]), Long.parseLong(args[4]),
+				Boolean.parseBoolean(args[5]));
 	}
 
-	private static void work(String library, String nodes, int callers, long begin, long length) throws Exception {
+	private static void work(String library, String nodes, int callers, long begin, long length, boolean probe)
+			throws Exception {
 		Holds holds = new Holds(begin + length);
 		long end = begin + 2 * length;
 		boolean ours = library.equals("redlock");
@@ -109,6 +118,10 @@ public final class Contender {
 			}
 			Thread.sleep(Math.max(0, begin - System.currentTimeMillis()));
 			threads.forEach(Thread::start);
+			if (probe && peer instanceof RedLockPeer redLock) {
+				probe(redLock.client(), Window.FIRST, begin + length);
+				probe(redLock.client(), Window.NEXT, end);
+			}
 			for (Thread thread : threads) {
 				thread.join();
 			}
@@ -121,12 +134,27 @@ public final class Contender {
 
 	// as rarely as a contending process asks the masters
 	private static void printRoundTrips(RedLockClient client) throws InterruptedException {
-		String key = KEY + ":" + ProcessHandle.current().pid();
 		for (int i = 0; i < ROUND_TRIPS; i++) {
 			Thread.sleep(ThreadLocalRandom.current().nextInt(100));
-			long start = System.nanoTime();
-			System.out.println("round-trip " + client.lock(key).call(() -> System.nanoTime() - start));
+			printRoundTrip(client, RoundTrip.AFTERWARDS);
 		}
+	}
+
+	// rarely, since each probe takes processor time from the hand-overs
+	private static void probe(RedLockClient client, Window window, long end) throws InterruptedException {
+		while (true) {
+			Thread.sleep(ThreadLocalRandom.current().nextInt(1000));
+			if (System.currentTimeMillis() >= end) {
+				return;
+			}
+			printRoundTrip(client, window.name());
+		}
+	}
+
+	private static void printRoundTrip(RedLockClient client, String period) {
+		long start = System.nanoTime();
+		long nanos = client.lock(FREE_KEY).call(() -> System.nanoTime() - start);
+		System.out.println("round-trip " + nanos + " " + period);
 	}
 
 	private static void turn(RedLockClient client, long start, Holds holds) {
@@ -162,6 +190,24 @@ public final class Contender {
 	enum Window {
 
 		FIRST, NEXT
+
+	}
+
+	/**
+	 * The time to acquire a free lock.
+	 *
+	 * @param period the name of a {@link Window}, or {@link #AFTERWARDS}
+	 * @param millis the time in milliseconds
+	 */
+	record RoundTrip(String period, double millis) {
+
+		static final String AFTERWARDS = "afterwards";
+
+		static Map<String, Double> medianByPeriod(List<RoundTrip> roundTrips) {
+			return roundTrips.stream()
+				.collect(Collectors.groupingBy(RoundTrip::period, LinkedHashMap::new, Collectors
+					.mapping(RoundTrip::millis, Collectors.collectingAndThen(Collectors.toList(), Median::of))));
+		}
 
 	}
 

@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 import io.github.redlock.benchmarks.Contender.Hold;
+import io.github.redlock.benchmarks.Contender.RoundTrip;
 import io.github.redlock.benchmarks.Contender.Window;
 import io.github.redlock.test.RedisMasters;
 
@@ -79,9 +80,9 @@ public final class FairnessBenchmark {
 
 	private void print(List<Process> workers) throws IOException {
 		for (Process worker : workers) {
-			List<Double> times = new ArrayList<>();
+			List<RoundTrip> times = new ArrayList<>();
 			Contender.read(worker, this.holds, times);
-			this.roundTrips.put(worker.pid(), Median.of(times));
+			this.roundTrips.put(worker.pid(), RoundTrip.medianByPeriod(times).get(RoundTrip.AFTERWARDS));
 		}
 		this.holds.sort(Comparator.comparingLong(Hold::start));
 		List<Long> shares = new ArrayList<>();

@@ -26,6 +26,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.github.redlock.benchmarks.Contender.Hold;
+import io.github.redlock.benchmarks.Contender.RoundTrip;
 import io.github.redlock.benchmarks.Contender.Window;
 import io.github.redlock.test.RedisMasters;
 
@@ -104,7 +105,7 @@ public final class HandOverComparison {
 
 	private static List<Double> measure(Candidate candidate, int seconds) throws Exception {
 		List<Hold> holds = new ArrayList<>();
-		List<Double> roundTrips = new ArrayList<>();
+		List<RoundTrip> roundTrips = new ArrayList<>();
 		long begin = System.currentTimeMillis() + START.toMillis();
 		long length = TimeUnit.SECONDS.toMillis(seconds);
 		try (RedisMasters masters = RedisMasters.start(5)) {
@@ -121,10 +122,10 @@ public final class HandOverComparison {
 			.map((window) -> print(candidate.name(), window,
 					holds.stream().filter((hold) -> hold.window() == window).toList(), seconds))
 			.toList();
-		if (!roundTrips.isEmpty()) {
-			System.out.printf("      %-9s one round trip to acquire a free lock: %.2f ms%n", candidate.name(),
-					Median.of(roundTrips));
-		}
+		RoundTrip.medianByPeriod(roundTrips)
+			.forEach((period, median) -> System.out.printf(
+					"      %-9s one round trip to acquire a free lock, %s: %.2f ms%n", candidate.name(), period,
+					median));
 		return perSecond;
 	}
 
