@@ -233,12 +233,8 @@ public final class LeaseScope implements AutoCloseable {
 
 	@Override
 	public void close() {
-		if (this.previous != null) {
-			current.set(this.previous);
-		}
-		else {
-			current.remove();
-		}
+		// null retains nothing, and saves the next scope from creating an entry
+		current.set(this.previous);
 	}
 
 }

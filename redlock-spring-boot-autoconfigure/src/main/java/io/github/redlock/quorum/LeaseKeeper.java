@@ -233,7 +233,7 @@ final class LeaseKeeper {
 	 */
 	void catchUpIfLate(Duration left) {
 		LockOptions options = this.lease.options();
-		if (!options.renew() || this.stopped || left.multipliedBy(2).compareTo(options.lease()) >= 0) {
+		if (!options.renew() || this.stopped || Durations.multiply(left, 2).compareTo(options.lease()) >= 0) {
 			return;
 		}
 		// shortly before maxHold, a renewal would add next to nothing
@@ -263,8 +263,8 @@ final class LeaseKeeper {
 					: pause;
 			// otherwise, a later renewal finds out what is missing
 			boolean refused = reply.showsState() && !(reply instanceof Granted);
-			if (refused && delay.compareTo(interval().multipliedBy(2)) < 0) {
-				this.quorum.loop().schedule(() -> repair(master, pause.multipliedBy(2)), delay);
+			if (refused && delay.compareTo(Durations.multiply(interval(), 2)) < 0) {
+				this.quorum.loop().schedule(() -> repair(master, Durations.multiply(pause, 2)), delay);
 			}
 		});
 	}

@@ -169,7 +169,7 @@ final class LeaseNotifier {
 	}
 
 	private void notifyListeners(Consumer<RedLockListener> event) {
-		boolean outermost = (notifying.get() == null);
+		Boolean before = notifying.get();
 		notifying.set(true);
 		try {
 			this.listeners.forEach((listener) -> notifyListener(listener, event));
@@ -178,9 +178,7 @@ final class LeaseNotifier {
 			logger.log(Level.WARNING, "The RedLockListeners cannot be notified", ex);
 		}
 		finally {
-			if (outermost) {
-				notifying.remove();
-			}
+			notifying.set(before);
 		}
 	}
 

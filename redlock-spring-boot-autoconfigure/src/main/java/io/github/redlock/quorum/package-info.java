@@ -113,7 +113,8 @@
  * {@code ExtraRounds} outlasts that.
  * <li>When a silent process is removed from a queue, and how many are notified of a
  * release: the scripts {@code locks.lua} and {@code break.lua}, and their counterparts
- * {@code memory.ProcessQueue} and {@code memory.LockTable}.
+ * {@code memory.ProcessQueue} and {@code memory.LockTable}. {@code RedissonLockNode}
+ * reads an announced position as one digit.
  * <li>Another kind of lock, such as a read-write lock, needs a mode in
  * {@code LockOptions} and {@link io.github.redlock.quorum.master.LockRequest}, and rules
  * in the script {@code redisson/locks.lua} (a resource) and in {@code memory.LockTable};

@@ -29,8 +29,6 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 import io.github.redlock.LockHolder;
 import io.github.redlock.quorum.master.AcquireReply.Busy;
@@ -275,12 +273,12 @@ final class RedissonLockNode implements LockNode {
 
 	@Override
 	public void subscribe(String process, Runnable subscribed, ObjIntConsumer<String> announced) {
-		Pattern aheadAndLock = Pattern.compile("(\\d{1,9}) " + Pattern.quote(this.keys.lock("")) + "(.*)",
-				Pattern.DOTALL);
+		String prefix = " " + this.keys.lock("");
 		this.subscriptions.subscribe(LockKeys.processChannel(process), subscribed, (message) -> {
-			Matcher announcement = aheadAndLock.matcher(message);
-			if (announcement.matches()) {
-				announced.accept(announcement.group(2), Integer.parseInt(announcement.group(1)));
+			// a single digit, since only the first eight processes are notified
+			int ahead = message.startsWith(prefix, 1) ? Character.digit(message.charAt(0), 10) : -1;
+			if (ahead >= 0) {
+				announced.accept(message.substring(1 + prefix.length()), ahead);
 			}
 		});
 	}

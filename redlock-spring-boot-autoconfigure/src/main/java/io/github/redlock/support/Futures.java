@@ -39,8 +39,9 @@ public final class Futures {
 	private Futures() {
 	}
 
+	@SuppressWarnings("NullAway") // null is the only value of Void
 	public static CompletableFuture<Void> done() {
-		return CompletableFuture.allOf();
+		return CompletableFuture.completedFuture(null);
 	}
 
 	/**

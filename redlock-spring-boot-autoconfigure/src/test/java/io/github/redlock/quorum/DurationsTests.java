@@ -37,4 +37,11 @@ class DurationsTests {
 		assertThat(Durations.divide(whole, parts)).isEqualTo(whole.dividedBy(parts));
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "PT0S, 3", "PT10S, 0", "PT0.05S, 8", "PT1.999999999S, 2147483647", "PT-0.000000001S, 2",
+			"PT-10.5S, 65536", "PT2562047788015H, 1000" })
+	void multipliesADuration(Duration duration, int factor) {
+		assertThat(Durations.multiply(duration, factor)).isEqualTo(duration.multipliedBy(factor));
+	}
+
 }

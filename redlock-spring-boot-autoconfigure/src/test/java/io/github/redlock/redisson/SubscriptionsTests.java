@@ -149,7 +149,8 @@ class SubscriptionsTests {
 		this.master.subscribe("process", this.confirmations::incrementAndGet,
 				(key, ahead) -> announced.add(key + " " + ahead));
 		await().until(() -> this.confirmations.get() == 1);
-		for (String message : List.of("hello", "", "x lock:a", "99999999999 lock:a", "0 other:a", "7 lock:a b")) {
+		for (String message : List.of("hello", "", "0", " lock:a", "-1 lock:a", "x lock:a", "99999999999 lock:a",
+				"0 other:a", "7 lock:a b")) {
 			assertThat(this.probe.command("PUBLISH", LockKeys.processChannel("process"), message)).isEqualTo(":1");
 		}
 		await().untilAsserted(() -> assertThat(announced).containsExactly("a b 7"));

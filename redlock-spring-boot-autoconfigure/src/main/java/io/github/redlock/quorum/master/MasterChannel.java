@@ -314,7 +314,11 @@ final class MasterChannel {
 
 		Message(List<Request<?>> requests, boolean fullOfUrgent, long sent) {
 			this.requests = requests;
-			this.keys = requests.stream().mapToInt((request) -> request.keys).sum();
+			int sum = 0;
+			for (Request<?> request : requests) {
+				sum += request.keys;
+			}
+			this.keys = sum;
 			this.fullOfUrgent = fullOfUrgent;
 			this.sent = sent;
 			this.awakeAtSending = MasterChannel.this.awakeClock.at(sent);

@@ -17,15 +17,14 @@
 package io.github.redlock.quorum.master;
 
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 
 /**
  * The requests that wait in a {@link MasterChannel}, by priority. Amounts are measured in
@@ -52,7 +51,9 @@ final class RequestQueue<R> {
 	/** Limits how long a single message keeps the master busy. */
 	static final int MAX_KEYS_PER_MESSAGE = 64;
 
-	private final Map<Priority, Set<R>> queues = new EnumMap<>(Priority.class);
+	private final List<Set<R>> queues = Stream.of(Priority.values())
+		.<Set<R>>map((any) -> new LinkedHashSet<>())
+		.toList();
 
 	private final ToIntFunction<R> keys;
 
@@ -65,14 +66,14 @@ final class RequestQueue<R> {
 	}
 
 	Set<R> of(Priority priority) {
-		return this.queues.computeIfAbsent(priority, (absent) -> new LinkedHashSet<>());
+		return this.queues.get(priority.ordinal());
 	}
 
 	/**
 	 * Remove the first requests of each priority, as long as they meet a condition.
 	 */
 	void removeWhile(Predicate<R> condition, Consumer<R> removed) {
-		for (Set<R> queue : this.queues.values()) {
+		for (Set<R> queue : this.queues) {
 			for (Iterator<R> waiting = queue.iterator(); waiting.hasNext();) {
 				R request = waiting.next();
 				if (!condition.test(request)) {
@@ -118,7 +119,7 @@ final class RequestQueue<R> {
 	}
 
 	boolean isEmpty() {
-		for (Set<R> queue : this.queues.values()) {
+		for (Set<R> queue : this.queues) {
 			if (!queue.isEmpty()) {
 				return false;
 			}

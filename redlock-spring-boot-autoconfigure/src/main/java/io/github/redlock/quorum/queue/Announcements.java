@@ -126,7 +126,7 @@ public final class Announcements {
 
 	// a copy, since a view would keep all keys in memory
 	private static List<String> subscribedKeys(List<String> keys) {
-		return keys.stream().limit(MAX_SUBSCRIBED_KEYS).toList();
+		return List.copyOf(keys.subList(0, Math.min(keys.size(), MAX_SUBSCRIBED_KEYS)));
 	}
 
 }

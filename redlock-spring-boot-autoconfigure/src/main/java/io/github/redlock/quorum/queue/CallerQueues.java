@@ -71,7 +71,12 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 	 * Return whether a caller is the first in all of its queues.
 	 */
 	public boolean isFirstForAllKeys(C caller) {
-		return caller.keys().stream().allMatch((key) -> at(key, 0) == caller);
+		for (String key : caller.keys()) {
+			if (at(key, 0) != caller) {
+				return false;
+			}
+		}
+		return true;
 	}
 
 	/**

@@ -271,7 +271,7 @@ final class RetrySchedule {
 
 	void announced(Master master, int ahead) {
 		// the processes ahead may have crashed, or other masters may be down
-		askWithin(this.quorum.nodeTimeout().multipliedBy(ahead + 1L));
+		askWithin(Durations.multiply(this.quorum.nodeTimeout(), ahead + 1));
 		if (ahead == 0) {
 			markReady(master);
 		}

@@ -65,7 +65,7 @@ public record QuorumSettings(Duration nodeTimeout, Duration retryMinDelay, Durat
 	 * @param attempts the number of unsuccessful attempts in a row
 	 */
 	public Duration maxBackOff(int attempts) {
-		Duration grown = this.retryMinDelay.multipliedBy(1L << Math.min(attempts - 1, MAX_DOUBLINGS));
+		Duration grown = Durations.multiply(this.retryMinDelay, 1 << Math.min(attempts - 1, MAX_DOUBLINGS));
 		return Durations.min(grown, this.retryMaxDelay);
 	}
 

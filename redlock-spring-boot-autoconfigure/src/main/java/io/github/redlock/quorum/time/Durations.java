@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Fast arithmetic for durations, used several times for every lock. {@link Duration}
- * itself divides with {@code BigDecimal}, which allocates objects.
+ * itself multiplies and divides with {@code BigDecimal}, which is slow.
  */
 public final class Durations {
 
@@ -38,6 +38,11 @@ public final class Durations {
 		long rest = duration.getSeconds() % divisor;
 		return Duration.ofSeconds(duration.getSeconds() / divisor,
 				(rest * NANOS_PER_SECOND + duration.getNano()) / divisor);
+	}
+
+	public static Duration multiply(Duration duration, int factor) {
+		return Duration.ofSeconds(Math.multiplyExact(duration.getSeconds(), factor),
+				(long) duration.getNano() * factor);
 	}
 
 	public static Duration min(Duration one, Duration other) {
