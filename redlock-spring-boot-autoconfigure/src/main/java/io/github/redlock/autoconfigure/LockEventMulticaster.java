@@ -43,7 +43,8 @@ class LockEventMulticaster extends SimpleApplicationEventMulticaster {
 	private final ApplicationContext context;
 
 	/**
-	 * Replaced when listeners are added, so that a lookup in progress cannot hide them.
+	 * {@link #addApplicationListeners()} replaces it. If it were cleared, a lookup in
+	 * progress could hide the new listeners.
 	 */
 	private volatile Set<Class<?>> typesWithoutListeners = ConcurrentHashMap.newKeySet();
 

@@ -189,6 +189,7 @@ local function queues()
   local call = redis.call
 
   -- Notifies a process that a lock is free, and how many processes are ahead of it. With 0, it asks for the lock now.
+  -- Processes ignore a number with more than one digit.
   local function announce(lock, process, ahead)
     call('publish', '{redlock}:process:' .. process, ahead .. ' ' .. lock)
   end
