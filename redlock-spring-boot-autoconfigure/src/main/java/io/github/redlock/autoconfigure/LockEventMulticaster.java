@@ -17,6 +17,7 @@
 package io.github.redlock.autoconfigure;
 
 import java.util.Collection;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -24,6 +25,7 @@ import io.github.redlock.RedLockEvent;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.PayloadApplicationEvent;
@@ -43,6 +45,12 @@ class LockEventMulticaster extends SimpleApplicationEventMulticaster {
 	private final ApplicationContext context;
 
 	/**
+	 * The event types in the definitions of singleton listeners, by bean name, except for
+	 * catch-all types. A lambda declares its type only there.
+	 */
+	private final Map<String, ResolvableType> definedEventTypes = new ConcurrentHashMap<>();
+
+	/**
 	 * {@link #addApplicationListeners()} replaces it. If it were cleared, a lookup in
 	 * progress could hide the new listeners.
 	 */
@@ -59,6 +67,7 @@ class LockEventMulticaster extends SimpleApplicationEventMulticaster {
 	void addApplicationListeners() {
 		for (ApplicationContext next = this.context; next != null; next = next.getParent()) {
 			if (next instanceof AbstractApplicationContext publishing) {
+				addDefinedEventTypes(publishing.getBeanFactory());
 				publishing.getApplicationListeners().forEach(this::addApplicationListener);
 			}
 		}
@@ -67,6 +76,18 @@ class LockEventMulticaster extends SimpleApplicationEventMulticaster {
 			addApplicationListenerBean(name);
 		}
 		this.typesWithoutListeners = ConcurrentHashMap.newKeySet();
+	}
+
+	private void addDefinedEventTypes(ConfigurableListableBeanFactory beans) {
+		for (String name : beans.getBeanNamesForType(ApplicationListener.class, false, false)) {
+			if (beans.containsBeanDefinition(name)) {
+				ResolvableType listenerType = beans.getMergedBeanDefinition(name).getResolvableType();
+				ResolvableType eventType = listenerType.as(ApplicationListener.class).getGeneric();
+				if (!eventType.isAssignableFrom(OTHER_EVENT)) {
+					this.definedEventTypes.putIfAbsent(name, eventType);
+				}
+			}
+		}
 	}
 
 	/**
@@ -91,7 +112,14 @@ class LockEventMulticaster extends SimpleApplicationEventMulticaster {
 	protected boolean supportsEvent(ApplicationListener<?> listener, ResolvableType eventType,
 			@Nullable Class<?> sourceType) {
 		return super.supportsEvent(listener, eventType, sourceType)
-				&& !super.supportsEvent(listener, OTHER_EVENT, sourceType);
+				&& (!super.supportsEvent(listener, OTHER_EVENT, sourceType) || isDefinedFor(listener, eventType));
+	}
+
+	private boolean isDefinedFor(ApplicationListener<?> listener, ResolvableType eventType) {
+		return this.definedEventTypes.entrySet()
+			.stream()
+			.filter((defined) -> defined.getValue().isAssignableFrom(eventType))
+			.anyMatch((defined) -> this.context.getBean(defined.getKey()) == listener);
 	}
 
 	/**

@@ -25,10 +25,15 @@ import io.github.redlock.RedLockEvent;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.PayloadApplicationEvent;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.ResolvableType;
 
@@ -108,9 +113,64 @@ class LockEventMulticasterTests {
 		assertThat(this.received).containsExactly(BUSY);
 	}
 
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void lambdaReceivesTheEventsThatItsBeanMethodDeclares(boolean inParent) {
+		try (GenericApplicationContext parent = new AnnotationConfigApplicationContext(Lambdas.class);
+				GenericApplicationContext child = new GenericApplicationContext(parent)) {
+			child.refresh();
+			List<String> calls = parent.getBean(Lambdas.class).calls;
+			calls.clear();
+			LockEventMulticaster events = new LockEventMulticaster(inParent ? child : parent);
+			events.addApplicationListeners();
+			events.publish(BUSY);
+			assertThat(calls).containsExactlyInAnyOrder("busy", "anyLockEvent");
+			calls.clear();
+			events.publish(new RedLockEvent.Lost(mock(Lease.class)));
+			assertThat(calls).containsExactlyInAnyOrder("lost", "anyLockEvent");
+		}
+	}
+
 	private void addListener() {
 		this.context.addApplicationListener(new BusyListener(this.received));
 		this.multicaster.addApplicationListeners();
+	}
+
+	static class Lambdas {
+
+		private final List<String> calls = new ArrayList<>();
+
+		@Bean
+		ApplicationListener<PayloadApplicationEvent<RedLockEvent.Busy>> busy() {
+			return (event) -> this.calls.add("busy");
+		}
+
+		@Bean
+		@Lazy
+		ApplicationListener<PayloadApplicationEvent<RedLockEvent.Lost>> lost() {
+			return ApplicationListener.forPayload((event) -> this.calls.add("lost"));
+		}
+
+		@Bean
+		ApplicationListener<PayloadApplicationEvent<? extends RedLockEvent>> anyLockEvent() {
+			return (event) -> this.calls.add("anyLockEvent");
+		}
+
+		@Bean
+		ApplicationListener<PayloadApplicationEvent<String>> otherPayload() {
+			return ApplicationListener.forPayload((event) -> this.calls.add("otherPayload"));
+		}
+
+		@Bean
+		ApplicationListener<PayloadApplicationEvent<?>> anyPayload() {
+			return (event) -> this.calls.add("anyPayload");
+		}
+
+		@Bean
+		ApplicationListener<?> anyEvent() {
+			return (event) -> this.calls.add("anyEvent");
+		}
+
 	}
 
 	private static final class BusyListener implements ApplicationListener<PayloadApplicationEvent<RedLockEvent.Busy>> {
