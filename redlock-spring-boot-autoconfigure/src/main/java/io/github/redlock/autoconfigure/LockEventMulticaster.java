@@ -17,7 +17,6 @@
 package io.github.redlock.autoconfigure;
 
 import java.util.Collection;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -44,11 +43,7 @@ class LockEventMulticaster extends SimpleApplicationEventMulticaster {
 
 	private final ApplicationContext context;
 
-	/**
-	 * The event types in the definitions of singleton listeners, by bean name, except for
-	 * catch-all types. A lambda declares its type only there.
-	 */
-	private final Map<String, ResolvableType> definedEventTypes = new ConcurrentHashMap<>();
+	private final Set<TypedBean> typedBeans = ConcurrentHashMap.newKeySet();
 
 	/**
 	 * {@link #addApplicationListeners()} replaces it. If it were cleared, a lookup in
@@ -67,7 +62,7 @@ class LockEventMulticaster extends SimpleApplicationEventMulticaster {
 	void addApplicationListeners() {
 		for (ApplicationContext next = this.context; next != null; next = next.getParent()) {
 			if (next instanceof AbstractApplicationContext publishing) {
-				addDefinedEventTypes(publishing.getBeanFactory());
+				addTypedBeans(publishing.getBeanFactory());
 				publishing.getApplicationListeners().forEach(this::addApplicationListener);
 			}
 		}
@@ -78,13 +73,13 @@ class LockEventMulticaster extends SimpleApplicationEventMulticaster {
 		this.typesWithoutListeners = ConcurrentHashMap.newKeySet();
 	}
 
-	private void addDefinedEventTypes(ConfigurableListableBeanFactory beans) {
+	private void addTypedBeans(ConfigurableListableBeanFactory beans) {
 		for (String name : beans.getBeanNamesForType(ApplicationListener.class, false, false)) {
 			if (beans.containsBeanDefinition(name)) {
 				ResolvableType listenerType = beans.getMergedBeanDefinition(name).getResolvableType();
 				ResolvableType eventType = listenerType.as(ApplicationListener.class).getGeneric();
 				if (!eventType.isAssignableFrom(OTHER_EVENT)) {
-					this.definedEventTypes.putIfAbsent(name, eventType);
+					this.typedBeans.add(new TypedBean(beans, name, eventType));
 				}
 			}
 		}
@@ -111,15 +106,27 @@ class LockEventMulticaster extends SimpleApplicationEventMulticaster {
 	@Override
 	protected boolean supportsEvent(ApplicationListener<?> listener, ResolvableType eventType,
 			@Nullable Class<?> sourceType) {
-		return super.supportsEvent(listener, eventType, sourceType)
-				&& (!super.supportsEvent(listener, OTHER_EVENT, sourceType) || isDefinedFor(listener, eventType));
+		if (!super.supportsEvent(listener, eventType, sourceType)) {
+			return false;
+		}
+		boolean looksLikeCatchAll = super.supportsEvent(listener, OTHER_EVENT, sourceType);
+		return !looksLikeCatchAll || this.typedBeans.stream().anyMatch((bean) -> bean.matches(listener, eventType));
 	}
 
-	private boolean isDefinedFor(ApplicationListener<?> listener, ResolvableType eventType) {
-		return this.definedEventTypes.entrySet()
-			.stream()
-			.filter((defined) -> defined.getValue().isAssignableFrom(eventType))
-			.anyMatch((defined) -> this.context.getBean(defined.getKey()) == listener);
+	/**
+	 * A singleton listener whose bean definition limits its events. A lambda declares
+	 * their type only there.
+	 *
+	 * @param factory the factory that defines it
+	 * @param name the name of the bean
+	 * @param eventType the type of its events
+	 */
+	private record TypedBean(ConfigurableListableBeanFactory factory, String name, ResolvableType eventType) {
+
+		boolean matches(ApplicationListener<?> listener, ResolvableType published) {
+			return this.eventType.isAssignableFrom(published) && this.factory.getSingleton(this.name) == listener;
+		}
+
 	}
 
 	/**
