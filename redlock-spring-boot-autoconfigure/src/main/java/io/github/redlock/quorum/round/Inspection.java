@@ -73,28 +73,33 @@ public final class Inspection {
 
 	// never guesses between instances, since an operator may stop the one that is named
 	private static @Nullable LockHolder holderOf(String key, Replies replies) {
-		List<Busy> likely = replies.likelyHolders().keySet().stream().map(replies::of).map(Busy.class::cast).toList();
 		Busy mostNamed = replies.mostNamedHolder();
 		boolean freeOnMajority = replies.isWon();
 		if (freeOnMajority || mostNamed == null) {
 			return null;
 		}
-		boolean unambiguous = replies.isHeldOnMajority() || likely.stream().allMatch(Busy::isForeign)
-				|| likely.stream().map(Busy::owner).distinct().count() == 1;
+		List<Busy> candidates = replies.possibleHolders()
+			.keySet()
+			.stream()
+			.map(replies::of)
+			.map(Busy.class::cast)
+			.toList();
+		boolean unambiguous = replies.isHeldOnMajority() || candidates.stream().allMatch(Busy::isForeign)
+				|| candidates.stream().map(Busy::owner).distinct().count() == 1;
 		if (unambiguous) {
 			return mostNamed.asHolderOf(key);
 		}
-		Busy lastToExpire = Collections.max(likely, Comparator.comparing(Replies::freeAfter));
+		Busy lastToExpire = Collections.max(candidates, Comparator.comparing(Replies::freeAfter));
 		return new LockHolder(key, null, null, lastToExpire.remaining(), replies.max(AcquireReply::token),
 				replies.longestQueue());
 	}
 
 	/**
-	 * Find the {@link Replies#likelyHolders() likely holders} of a key.
+	 * Find the {@link Replies#possibleHolders() possible holders} of a key.
 	 * @return a future of their owners, by master; it fails if too few masters answer
 	 */
 	public CompletableFuture<Map<Master, String>> owners(String key) {
-		return inspect(key).thenApply((replies) -> requireQuorum(replies, key).likelyHolders());
+		return inspect(key).thenApply((replies) -> requireQuorum(replies, key).possibleHolders());
 	}
 
 	private CompletableFuture<Replies> inspect(String key) {

@@ -211,7 +211,7 @@ public final class Replies {
 	 * Return by master each owner that may have a majority, is named most often, or is
 	 * foreign.
 	 */
-	Map<Master, String> likelyHolders() {
+	Map<Master, String> possibleHolders() {
 		Map<Master, String> owners = new LinkedHashMap<>();
 		for (Master master : this.quorum.masters()) {
 			if (of(master) instanceof Busy busy && (busy.isForeign() || mayBeMajority(heldBy(busy.owner()))
