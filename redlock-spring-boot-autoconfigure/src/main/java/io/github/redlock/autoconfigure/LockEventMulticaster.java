@@ -17,13 +17,21 @@
 package io.github.redlock.autoconfigure;
 
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 import io.github.redlock.RedLockEvent;
+import io.github.redlock.RedLockEvent.Acquired;
+import io.github.redlock.RedLockEvent.Busy;
+import io.github.redlock.RedLockEvent.Lost;
+import io.github.redlock.RedLockEvent.Released;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
@@ -34,16 +42,25 @@ import org.springframework.core.ResolvableType;
 
 /**
  * Delivers an event to the application listeners that declare its type, on the publishing
- * thread. Catch-all listeners are excluded.
+ * thread. Catch-all listeners are excluded. A listener that fails does not affect the
+ * others.
  */
 class LockEventMulticaster extends SimpleApplicationEventMulticaster {
 
 	private static final ResolvableType OTHER_EVENT = ResolvableType.forClassWithGenerics(PayloadApplicationEvent.class,
 			OtherEvent.class);
 
+	private static final List<ResolvableType> LOCK_EVENTS = Stream
+		.of(Acquired.class, Busy.class, Released.class, Lost.class)
+		.map((payload) -> ResolvableType.forClassWithGenerics(PayloadApplicationEvent.class, payload))
+		.toList();
+
+	private static final Log logger = LogFactory.getLog(LockEventMulticaster.class);
+
 	private final ApplicationContext context;
 
-	private final Set<TypedBean> typedBeans = ConcurrentHashMap.newKeySet();
+	/** The event types in bean definitions. A lambda declares its type only there. */
+	private final Map<ApplicationListener<?>, ResolvableType> declaredTypes = new ConcurrentHashMap<>();
 
 	/**
 	 * {@link #addApplicationListeners()} replaces it. If it were cleared, a lookup in
@@ -54,6 +71,7 @@ class LockEventMulticaster extends SimpleApplicationEventMulticaster {
 	LockEventMulticaster(ApplicationContext context) {
 		this.context = context;
 		setBeanFactory(context.getAutowireCapableBeanFactory());
+		setErrorHandler((failure) -> logger.warn("An application listener failed to handle a lock event", failure));
 	}
 
 	/**
@@ -62,26 +80,35 @@ class LockEventMulticaster extends SimpleApplicationEventMulticaster {
 	void addApplicationListeners() {
 		for (ApplicationContext next = this.context; next != null; next = next.getParent()) {
 			if (next instanceof AbstractApplicationContext publishing) {
-				addTypedBeans(publishing.getBeanFactory());
 				publishing.getApplicationListeners().forEach(this::addApplicationListener);
+				addListenerBeans(publishing.getBeanFactory());
 			}
-		}
-		for (String name : BeanFactoryUtils.beanNamesForTypeIncludingAncestors(this.context, ApplicationListener.class,
-				true, false)) {
-			addApplicationListenerBean(name);
 		}
 		this.typesWithoutListeners = ConcurrentHashMap.newKeySet();
 	}
 
-	private void addTypedBeans(ConfigurableListableBeanFactory beans) {
-		for (String name : beans.getBeanNamesForType(ApplicationListener.class, false, false)) {
-			if (beans.containsBeanDefinition(name)) {
-				ResolvableType listenerType = beans.getMergedBeanDefinition(name).getResolvableType();
-				ResolvableType eventType = listenerType.as(ApplicationListener.class).getGeneric();
-				if (!eventType.isAssignableFrom(OTHER_EVENT)) {
-					this.typedBeans.add(new TypedBean(beans, name, eventType));
-				}
+	// the context lists neither lazy singletons nor beans of other scopes
+	private void addListenerBeans(ConfigurableListableBeanFactory beans) {
+		List<String> singletons = List.of(beans.getBeanNamesForType(ApplicationListener.class, false, false));
+		for (String name : beans.getBeanNamesForType(ApplicationListener.class, true, false)) {
+			if (singletons.contains(name)) {
+				addSingleton(beans, name);
 			}
+			else {
+				addApplicationListenerBean(name);
+			}
+		}
+	}
+
+	// creates a lazy one now, since that is no longer possible during a shutdown
+	private void addSingleton(ConfigurableListableBeanFactory beans, String name) {
+		ResolvableType beanType = beans.containsBeanDefinition(name)
+				? beans.getMergedBeanDefinition(name).getResolvableType() : ResolvableType.NONE;
+		ResolvableType declared = beanType.as(ApplicationListener.class).getGeneric();
+		boolean mayListen = declared.resolve() == null || LOCK_EVENTS.stream().anyMatch(declared::isAssignableFrom);
+		if (mayListen && beans.getBean(name) instanceof ApplicationListener<?> listener) {
+			this.declaredTypes.put(listener, declared);
+			addApplicationListener(listener);
 		}
 	}
 
@@ -110,23 +137,8 @@ class LockEventMulticaster extends SimpleApplicationEventMulticaster {
 			return false;
 		}
 		boolean looksLikeCatchAll = super.supportsEvent(listener, OTHER_EVENT, sourceType);
-		return !looksLikeCatchAll || this.typedBeans.stream().anyMatch((bean) -> bean.matches(listener, eventType));
-	}
-
-	/**
-	 * A singleton listener whose bean definition limits its events. A lambda declares
-	 * their type only there.
-	 *
-	 * @param factory the factory that defines it
-	 * @param name the name of the bean
-	 * @param eventType the type of its events
-	 */
-	private record TypedBean(ConfigurableListableBeanFactory factory, String name, ResolvableType eventType) {
-
-		boolean matches(ApplicationListener<?> listener, ResolvableType published) {
-			return this.eventType.isAssignableFrom(published) && this.factory.getSingleton(this.name) == listener;
-		}
-
+		ResolvableType declared = this.declaredTypes.getOrDefault(listener, ResolvableType.NONE);
+		return !looksLikeCatchAll || (declared.isAssignableFrom(eventType) && !declared.isAssignableFrom(OTHER_EVENT));
 	}
 
 	/**

@@ -19,15 +19,20 @@ package io.github.redlock.autoconfigure;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.github.redlock.Lease;
 import io.github.redlock.RedLockEvent;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.PayloadApplicationEvent;
@@ -46,6 +51,8 @@ import static org.mockito.Mockito.mock;
 class LockEventMulticasterTests {
 
 	private static final RedLockEvent.Busy BUSY = new RedLockEvent.Busy(List.of("a"), null, null, null);
+
+	private static final RedLockEvent.Lost LOST = new RedLockEvent.Lost(mock(Lease.class));
 
 	private final GenericApplicationContext context = new GenericApplicationContext();
 
@@ -126,9 +133,69 @@ class LockEventMulticasterTests {
 			events.publish(BUSY);
 			assertThat(calls).containsExactlyInAnyOrder("busy", "anyLockEvent");
 			calls.clear();
-			events.publish(new RedLockEvent.Lost(mock(Lease.class)));
+			events.publish(LOST);
 			assertThat(calls).containsExactlyInAnyOrder("lost", "anyLockEvent");
 		}
+	}
+
+	@Test
+	void lazyListenerReceivesItsFirstEventWhileBeansAreDestroyed() {
+		List<String> calls;
+		try (GenericApplicationContext closing = new AnnotationConfigApplicationContext(Lambdas.class)) {
+			calls = closing.getBean(Lambdas.class).calls;
+			LockEventMulticaster events = new LockEventMulticaster(closing);
+			events.addApplicationListeners();
+			closing.getDefaultListableBeanFactory().registerDisposableBean("holder", () -> events.publish(LOST));
+		}
+		assertThat(calls).containsOnlyOnce("lost", "anyLockEvent");
+	}
+
+	@Test
+	void lazyListenerIsNotHiddenByABeanOfTheSameNameInAChildContext() {
+		try (GenericApplicationContext parent = new AnnotationConfigApplicationContext(Lambdas.class);
+				GenericApplicationContext child = new GenericApplicationContext(parent)) {
+			child.registerBean("lost", BusyListener.class, () -> new BusyListener(this.received));
+			child.refresh();
+			LockEventMulticaster events = new LockEventMulticaster(child);
+			events.addApplicationListeners();
+			events.publish(LOST);
+			assertThat(parent.getBean(Lambdas.class).calls).containsOnlyOnce("lost");
+		}
+	}
+
+	@Test
+	void lazyListenerForOtherEventsIsNotCreated() {
+		try (GenericApplicationContext lambdas = new AnnotationConfigApplicationContext(Lambdas.class)) {
+			LockEventMulticaster events = new LockEventMulticaster(lambdas);
+			events.addApplicationListeners();
+			events.publish(LOST);
+			assertThat(lambdas.getBeanFactory().containsSingleton("lazyForOtherPayload")).isFalse();
+		}
+	}
+
+	@Test
+	void prototypeIsCreatedForEachEvent() {
+		AtomicInteger created = new AtomicInteger();
+		this.context.registerBean(BusyListener.class, () -> {
+			created.incrementAndGet();
+			return new BusyListener(this.received);
+		}, (definition) -> definition.setScope(BeanDefinition.SCOPE_PROTOTYPE));
+		this.multicaster.addApplicationListeners();
+		this.multicaster.publish(BUSY);
+		this.multicaster.publish(BUSY);
+		assertThat(this.received).containsExactly(BUSY, BUSY);
+		assertThat(created).hasValue(2);
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void failingListenerIsLoggedAndDoesNotAffectTheNextOne(CapturedOutput output) {
+		List<RedLockEvent> immutable = List.of();
+		this.context.addApplicationListener(new BusyListener(immutable));
+		addListener();
+		this.multicaster.publish(BUSY);
+		assertThat(this.received).containsExactly(BUSY);
+		assertThat(output).contains("An application listener failed", "UnsupportedOperationException");
 	}
 
 	private void addListener() {
@@ -159,6 +226,12 @@ class LockEventMulticasterTests {
 		@Bean
 		ApplicationListener<PayloadApplicationEvent<String>> otherPayload() {
 			return ApplicationListener.forPayload((event) -> this.calls.add("otherPayload"));
+		}
+
+		@Bean
+		@Lazy
+		ApplicationListener<PayloadApplicationEvent<String>> lazyForOtherPayload() {
+			return (event) -> this.calls.add("lazyForOtherPayload");
 		}
 
 		@Bean
