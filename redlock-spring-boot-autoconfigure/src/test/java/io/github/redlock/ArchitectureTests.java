@@ -97,10 +97,25 @@ class ArchitectureTests {
 	}
 
 	@Test
-	void supportDependsOnlyOnTheJdk() {
+	void onlyOneClassUsesTheLoggingOfTheJdkWhichIsSilentDuringAShutdown() {
+		ArchRuleDefinition.noClasses()
+			.that()
+			.doNotHaveSimpleName("Loggers")
+			.should()
+			.callMethod(System.class, "getLogger", String.class)
+			.orShould()
+			.dependOnClassesThat()
+			.resideInAPackage("java.util.logging")
+			.check(CLASSES);
+	}
+
+	@Test
+	void supportDependsOnlyOnTheJdkExceptForTheOptionalLogger() {
 		ArchRuleDefinition.classes()
 			.that()
 			.resideInAPackage(ROOT + ".support")
+			.and()
+			.doNotHaveSimpleName("CommonsLogger")
 			.should()
 			.onlyDependOnClassesThat()
 			.resideInAnyPackage(ROOT + ".support", "java..", "org.jspecify..")

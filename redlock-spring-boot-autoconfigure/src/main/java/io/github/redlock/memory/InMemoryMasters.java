@@ -33,6 +33,7 @@ import io.github.redlock.quorum.time.DaemonThreadFactory;
 import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Timer;
 import io.github.redlock.support.Futures;
+import io.github.redlock.support.Loggers;
 
 /**
  * Keeps locks in the memory of this JVM instead of on Redis masters, for tests only:
@@ -43,7 +44,7 @@ import io.github.redlock.support.Futures;
  */
 public final class InMemoryMasters implements Masters {
 
-	private static final Logger logger = System.getLogger(InMemoryMasters.class.getName());
+	private static final Logger logger = Loggers.of(InMemoryMasters.class);
 
 	private final ScheduledThreadPoolExecutor timer;
 

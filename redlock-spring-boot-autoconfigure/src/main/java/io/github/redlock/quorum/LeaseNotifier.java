@@ -30,6 +30,7 @@ import io.github.redlock.LockBusyException;
 import io.github.redlock.RedLockListener;
 import io.github.redlock.quorum.time.CallbackExecutor;
 import io.github.redlock.support.Futures;
+import io.github.redlock.support.Loggers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaseNotifier {
 
-	private static final Logger logger = System.getLogger(QuorumLocks.class.getName());
+	private static final Logger logger = Loggers.of(QuorumLocks.class);
 
 	/** Set while the current thread notifies listeners. */
 	private static final ThreadLocal<@Nullable Boolean> notifying = new ThreadLocal<>();

@@ -19,15 +19,14 @@ package io.github.redlock.quorum;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 
+import ch.qos.logback.classic.Level;
 import io.github.redlock.Lease;
+import io.github.redlock.LogRecorder;
 import io.github.redlock.RedLockException;
 import io.github.redlock.quorum.master.OutageLogger;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,26 +40,16 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  */
 class LateRenewalTests {
 
-	private static final Logger logger = Logger.getLogger(OutageLogger.class.getName());
-
 	private final PausedWorld world = new PausedWorld();
 
 	private final List<String> warnings = new CopyOnWriteArrayList<>();
 
-	@BeforeEach
-	void recordWarnings() {
-		logger.setFilter((record) -> {
-			if (record.getLevel() == Level.WARNING && record.getMessage().contains("[late] was not renewed in time")) {
-				this.warnings.add(record.getMessage());
-			}
-			return true;
-		});
-	}
-
-	@AfterEach
-	void stopRecording() {
-		logger.setFilter(null);
-	}
+	@AutoClose
+	private final LogRecorder recorder = LogRecorder.of(OutageLogger.class, Level.WARN, (entry) -> {
+		if (entry.getLevel() == Level.WARN && entry.getMessage().contains("[late] was not renewed in time")) {
+			this.warnings.add(entry.getMessage());
+		}
+	});
 
 	@ParameterizedTest
 	@CsvSource({ "PT5S,", "PT1S,", "PT0.2S,", "PT5S, PT1H", "PT0.2S, PT1H", "PT5S, PT16S" })

@@ -19,14 +19,14 @@ package io.github.redlock.quorum;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import java.util.stream.LongStream;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.spi.ThrowableProxy;
+import io.github.redlock.LogRecorder;
 import io.github.redlock.quorum.Simulation.Setting;
 import io.github.redlock.quorum.time.EventLoop;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,26 +50,15 @@ class SimulationTests {
 
 	private static final long FIRST_SEED = Long.getLong("simulation.seed", 1);
 
-	private static final Logger logger = Logger.getLogger("io.github.redlock.quorum");
-
-	private static final Logger loopLogger = Logger.getLogger(EventLoop.class.getName());
-
 	/** The event loop only logs what its tasks throw. */
 	private static final Queue<Throwable> taskFailures = new ConcurrentLinkedQueue<>();
 
-	@BeforeAll
-	static void disableLogging() {
-		logger.setLevel(Level.OFF);
-		loopLogger.setLevel(Level.WARNING);
-		loopLogger.setFilter((record) -> !taskFailures.add(record.getThrown()));
-	}
+	@AutoClose
+	private final LogRecorder muted = LogRecorder.muting("io.github.redlock.quorum");
 
-	@AfterAll
-	static void enableLogging() {
-		logger.setLevel(null);
-		loopLogger.setLevel(null);
-		loopLogger.setFilter(null);
-	}
+	@AutoClose
+	private final LogRecorder recorder = LogRecorder.of(EventLoop.class, Level.WARN,
+			(entry) -> taskFailures.add(((ThrowableProxy) entry.getThrowableProxy()).getThrowable()));
 
 	@Test
 	void keepsThePromises() {

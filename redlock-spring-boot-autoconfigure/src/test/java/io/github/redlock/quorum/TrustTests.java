@@ -24,10 +24,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 
 import io.github.redlock.Lease;
+import io.github.redlock.LogRecorder;
 import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.RedLockException;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
@@ -39,8 +38,7 @@ import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -61,17 +59,8 @@ class TrustTests {
 
 	private static final int STEPS = 60;
 
-	private static final Logger logger = Logger.getLogger("io.github.redlock.quorum");
-
-	@BeforeAll
-	static void disableLogging() {
-		logger.setLevel(Level.OFF);
-	}
-
-	@AfterAll
-	static void enableLogging() {
-		logger.setLevel(null);
-	}
+	@AutoClose
+	private final LogRecorder muted = LogRecorder.muting("io.github.redlock.quorum");
 
 	@ParameterizedTest
 	@ValueSource(strings = { "PT7.5S", "PT20S", "PT5S" })

@@ -31,11 +31,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.logging.Level;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
 import java.util.random.RandomGenerator;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import io.github.redlock.LogRecorder;
 import io.github.redlock.autoconfigure.MasterProbe;
 import io.github.redlock.autoconfigure.Refusal;
 import io.github.redlock.quorum.master.LockNode;
@@ -44,7 +44,6 @@ import io.github.redlock.quorum.time.Timer;
 import io.github.redlock.test.RedisMasters;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,9 +72,13 @@ class SubscriptionsTests {
 
 	private final AtomicInteger confirmations = new AtomicInteger();
 
-	private final Queue<LogRecord> logged = new ConcurrentLinkedQueue<>();
+	private final Queue<ILoggingEvent> logged = new ConcurrentLinkedQueue<>();
 
-	private final Logger logger = Logger.getLogger(OutageLogger.class.getName());
+	private final LogRecorder recorder = LogRecorder.of(OutageLogger.class, Level.DEBUG, (entry) -> {
+		if (entry.getMessage().contains(this.redis.nodes())) {
+			this.logged.add(entry);
+		}
+	});
 
 	private RedissonMasters connect(RedissonConfigCustomizer... customizers) {
 		return new RedissonMasters(List.of(new MasterAddress(this.redis.nodes(), this.redis.nodes(), null, null, 0)),
@@ -84,16 +87,9 @@ class SubscriptionsTests {
 				List.of(customizers));
 	}
 
-	@BeforeEach
-	void recordLog() {
-		this.logger.setLevel(Level.FINE);
-		this.logger.setFilter((record) -> record.getMessage().contains(this.redis.nodes()) && this.logged.add(record));
-	}
-
 	@AfterEach
 	void close() {
-		this.logger.setLevel(null);
-		this.logger.setFilter(null);
+		this.recorder.close();
 		this.masters.close();
 		this.redis.close();
 	}
@@ -252,9 +248,9 @@ class SubscriptionsTests {
 			await().until(() -> !this.logged.isEmpty());
 			this.probe.command("ACL", "SETUSER", "default", "+subscribe");
 			awaitEndOfOutage();
-			assertThat(this.logged).extracting(LogRecord::getLevel)
-				.startsWith(Level.WARNING)
-				.containsOnlyOnce(Level.WARNING);
+			assertThat(this.logged).extracting(ILoggingEvent::getLevel)
+				.startsWith(Level.WARN)
+				.containsOnlyOnce(Level.WARN);
 			assertThat(subscribedKeys()).isOne();
 		}
 	}
@@ -272,7 +268,7 @@ class SubscriptionsTests {
 		this.logged.clear();
 		this.probe.command("CLIENT", "KILL", "TYPE", "pubsub");
 		await().until(() -> !this.logged.isEmpty());
-		assertThat(this.logged).extracting(LogRecord::getLevel).startsWith(Level.WARNING);
+		assertThat(this.logged).extracting(ILoggingEvent::getLevel).startsWith(Level.WARN);
 	}
 
 	private void awaitEndOfOutage() {

@@ -24,6 +24,7 @@ import java.util.Set;
 
 import io.github.redlock.KeyRules;
 import io.github.redlock.quorum.time.Clocks;
+import io.github.redlock.support.Loggers;
 
 /**
  * Logs when something fails, and when it works again. In between, each kind of failure is
@@ -34,7 +35,7 @@ public final class OutageLogger {
 	/** The time without failures before a success ends the outage. */
 	public static final Duration QUIET = Duration.ofSeconds(5);
 
-	private static final Logger logger = System.getLogger(OutageLogger.class.getName());
+	private static final Logger logger = Loggers.of(OutageLogger.class);
 
 	private final Clocks clocks;
 

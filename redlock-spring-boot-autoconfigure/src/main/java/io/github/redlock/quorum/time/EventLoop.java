@@ -29,6 +29,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.github.redlock.support.Futures;
+import io.github.redlock.support.Loggers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EventLoop implements Executor, Timer {
 
-	private static final Logger logger = System.getLogger(EventLoop.class.getName());
+	private static final Logger logger = Loggers.of(EventLoop.class);
 
 	/** A turn ends after so many tasks or one time slice, so that replies are read. */
 	private static final int MAX_TASKS_IN_A_ROW = 256;
