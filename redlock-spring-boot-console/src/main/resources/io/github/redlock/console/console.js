@@ -7,6 +7,8 @@ const CONDITIONS = {
   FAILING: ['bad', 'fails'],
   UNREACHABLE: ['bad', 'unreachable'],
 };
+// how servers and proxies reject a URL that is too long
+const REJECTED = [400, 414, 431];
 let searched = '';
 
 function element(name, text, className) {
@@ -79,7 +81,7 @@ async function breakLock(key) {
 
 function row(lock) {
   const created = element('tr');
-  created.append(element('td', lock.key), element('td', lock.instance ?? 'unknown'), element('td', heldFor(lock)),
+  created.append(element('td', lock.key, 'key'), element('td', lock.instance ?? 'unknown', 'holder'), element('td', heldFor(lock)),
     element('td', lock.remaining === 0 ? 'unknown' : duration(lock.remaining)), element('td', lock.waiting), element('td', lock.token));
   const action = element('td');
   if (body.dataset.locks) {
@@ -111,7 +113,8 @@ function describeLock(lock) {
 function showAnswer(answer) {
   find('answer').hidden = !answer;
   if (answer) {
-    find('answer').textContent = answer.problem ?? (answer.lock ? describeLock(answer.lock) : `${answer.key} is free.`);
+    find('answer').textContent = answer.problem ?? (answer.lock ? describeLock(answer.lock)
+      : `${answer.key} is not held. It may still be reserved for a waiting instance.`);
   }
 }
 
@@ -137,16 +140,24 @@ function showTimeline(state) {
     element('li', `${new Date(loss.at).toLocaleTimeString()}: lost ${loss.keys.join(', ')}`)));
 }
 
+async function load(key) {
+  const response = await fetch(`${body.dataset.state}?key=${encodeURIComponent(key)}`, { headers: { Accept: 'application/json' } });
+  if (key && REJECTED.includes(response.status)) {
+    const problem = `The server rejected this key (HTTP ${response.status}). It may be too long: a key has at most 512 characters.`;
+    return { ...await load(''), lookedUp: { key, problem } };
+  }
+  if (!response.ok) {
+    throw new Error(`HTTP ${response.status}`);
+  }
+  return response.json();
+}
+
 async function refresh() {
   if (document.hidden) {
     return;
   }
   try {
-    const response = await fetch(`${body.dataset.state}?key=${encodeURIComponent(searched)}`, { headers: { Accept: 'application/json' } });
-    if (!response.ok) {
-      throw new Error(`HTTP ${response.status}`);
-    }
-    const state = await response.json();
+    const state = await load(searched);
     showQuorum(state);
     showMasters(state.masters);
     showLocks(state);

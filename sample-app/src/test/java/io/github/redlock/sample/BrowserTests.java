@@ -180,6 +180,36 @@ class BrowserTests {
 			.matches("a is held by shop for \\d.*, and expires in 5.* unless it is renewed. Waiting instances: 2.");
 	}
 
+	@Test
+	void consoleKeepsSpacesInKeysAndWrapsLongNames() {
+		await(() -> inConsole("quorum").contains("can be acquired"));
+		this.browser.switchTo().frame(0);
+		// one script, so that no refresh replaces the rows
+		Object shown = this.browser.executeScript(
+				"""
+						const lock = {key: 'a  b', instance: 'n'.repeat(200), remaining: 5000, waiting: 2, token: Date.now() * 1000};
+						showLocks({found: 1, locks: [lock]});
+						showTimeline({seconds: [], losses: [{at: 0, keys: ['k'.repeat(500)]}]});
+						const overflows = (part) => part.scrollWidth > part.clientWidth;
+						return {key: document.querySelector('td').innerText, pageOverflows: overflows(document.documentElement),
+							tableOverflows: overflows(document.querySelector('.scrolls'))};""");
+		assertThat(shown).isEqualTo(Map.of("key", "a  b", "pageOverflows", false, "tableOverflows", false));
+	}
+
+	@Test
+	void consoleKeepsWorkingIfTheServerRejectsALookUp() {
+		await(() -> inConsole("quorum").contains("can be acquired"));
+		this.browser.switchTo().frame(0);
+		this.browser.executeScript("find('key').value = 'k'.repeat(10000)");
+		WebElement key = this.browser.findElement(By.id("key"));
+		key.sendKeys("\n");
+		await(() -> text("answer").startsWith("The server rejected this key (HTTP 400)"));
+		assertThat(text("quorum")).contains("can be acquired");
+		key.clear();
+		key.sendKeys("other\n");
+		await(() -> text("answer").startsWith("other is not held."));
+	}
+
 	private void press(String id) {
 		// the page adds the buttons of the masters after it has loaded
 		await(() -> this.browser.findElements(By.id(id)).stream().anyMatch(WebElement::isEnabled));
