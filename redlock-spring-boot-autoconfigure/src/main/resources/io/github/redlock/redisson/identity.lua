@@ -23,7 +23,10 @@ if redis.acl_check_cmd then
   end
 end
 for _, channel in ipairs(ARGV) do
-  redis.call('publish', channel, '')
+  local reply = redis.pcall('publish', channel, '')
+  if type(reply) == 'table' then
+    return {err = reply.err .. ' on the channel ' .. channel}
+  end
 end
 local server = redis.call('info', 'server')
 local replication = redis.call('info', 'replication')

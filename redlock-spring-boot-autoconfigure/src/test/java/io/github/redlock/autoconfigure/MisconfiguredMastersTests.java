@@ -201,6 +201,14 @@ class MisconfiguredMastersTests {
 	}
 
 	@Test
+	void namesTheChannelThatTheUserMayNotUse(CapturedOutput output) {
+		try (RedisMasters masters = RedisMasters.start(1, "user default on nopass ~* resetchannels &redisson* +@all")) {
+			assertFailure("redlock.nodes=" + masters.nodes());
+			assertThat(output).contains("denies the user a permission", "on the channel {redlock}:");
+		}
+	}
+
+	@Test
 	void namesAllCommandsOfTheScriptThatTheUserMayNotExecute(CapturedOutput output) throws IOException {
 		String script = new ClassPathResource("io/github/redlock/redisson/locks.lua")
 			.getContentAsString(StandardCharsets.UTF_8);
