@@ -163,14 +163,16 @@ final class RedissonLockNode implements LockNode {
 	@Override
 	public CompletionStage<TimedReply> rehearse() {
 		LockRequest request = new LockRequest(List.of(REHEARSAL), REHEARSAL_OWNER, REHEARSAL_LEASE);
-		// it is refused, so that the commands for the queue are used as well
+		// it waits and is notified, so that the queue and its channel are used as well
 		LockRequest second = new LockRequest(List.of(REHEARSAL), REHEARSAL_OWNER + " 2", REHEARSAL_LEASE).withTicket(1);
 		long retention = REHEARSAL_LEASE.toMillis();
 		CompletionStage<TimedReply> reply = execute(LockOperation.acquisition(request, 0, retention));
 		CompletionStage<TimedReply> refused = execute(LockOperation.acquisition(second, 0, retention));
-		return release(second, 0, false).thenCombine(release(request, 0, false), (first, released) -> released)
-			.thenCombine(refused, (released, answer) -> released)
-			.thenCombine(reply, (released, answer) -> answer);
+		for (CompletionStage<?> step : List.of(refused, joinQueues(second), release(request, 0, false),
+				release(second, 0, false))) {
+			reply = step.thenCombine(reply, (done, answer) -> answer);
+		}
+		return reply;
 	}
 
 	@Override

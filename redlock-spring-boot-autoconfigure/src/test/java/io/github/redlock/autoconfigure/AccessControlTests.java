@@ -35,6 +35,8 @@ import io.github.redlock.test.RedisMaster;
 import io.github.redlock.test.RedisMasters;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -95,6 +97,37 @@ class AccessControlTests {
 				.allSatisfy(
 						(command) -> assertThat(calls(masters.get(0), command.substring(1))).as(command).isPositive()));
 		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "resetchannels &redisson*", "-publish", "-zscore" })
+	void releaseRemovesAllKeysEvenIfTheQueuesCannotBeNotified(String revoked) throws IOException {
+		try (RedisMasters masters = RedisMasters.start(1, rule("redlock"));
+				ConfigurableApplicationContext application = run(masters)) {
+			MasterProbe master = MasterProbe.of(masters.get(0));
+			List<String> keys = List.of("a", "b", "c", "d");
+			Lease lease = application.getBean(RedLockClient.class).lock(keys).waitFor(LONG).acquire();
+			keys.forEach((key) -> master.command("ZADD", "redlock:queue:lock:" + key, "1", "abcdef010064"));
+			revoke(master, revoked);
+			lease.close();
+			assertThat(keys).allMatch((key) -> MasterProbe.holders(masters, "lock:" + key) == 0);
+		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "resetchannels &redisson*", "-zrank" })
+	void masterIsFailingWithoutARightThatHandOversNeed(String revoked) throws IOException {
+		try (RedisMasters masters = RedisMasters.start(1, rule("redlock"));
+				ConfigurableApplicationContext application = run(masters)) {
+			awaitAllMasters(application);
+			revoke(MasterProbe.of(masters.get(0)), revoked);
+			await().untilAsserted(() -> assertThat(application.getBean(QuorumLocks.class).checkMasters().join())
+				.allMatch((master) -> master.condition() == Condition.FAILING));
+		}
+	}
+
+	private static void revoke(MasterProbe master, String change) {
+		assertThat(master.command(("ACL SETUSER redlock " + change).split(" "))).endsWith("OK");
 	}
 
 	@Test
