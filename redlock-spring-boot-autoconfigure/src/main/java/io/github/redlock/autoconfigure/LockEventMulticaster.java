@@ -89,9 +89,8 @@ class LockEventMulticaster extends SimpleApplicationEventMulticaster {
 
 	// the context lists neither lazy singletons nor beans of other scopes
 	private void addListenerBeans(ConfigurableListableBeanFactory beans) {
-		List<String> singletons = List.of(beans.getBeanNamesForType(ApplicationListener.class, false, false));
 		for (String name : beans.getBeanNamesForType(ApplicationListener.class, true, false)) {
-			if (singletons.contains(name)) {
+			if (beans.isSingleton(name)) {
 				addSingleton(beans, name);
 			}
 			else {

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -151,6 +152,17 @@ class LockEventMulticasterTests {
 	}
 
 	@Test
+	void listenerOfALazyFactoryReceivesItsFirstEventWhileBeansAreDestroyed() {
+		this.context.registerBean(BusyListenerFactory.class, () -> new BusyListenerFactory(this.received),
+				(definition) -> definition.setLazyInit(true));
+		this.multicaster.addApplicationListeners();
+		this.context.getDefaultListableBeanFactory()
+			.registerDisposableBean("caller", () -> this.multicaster.publish(BUSY));
+		this.context.close();
+		assertThat(this.received).containsExactly(BUSY);
+	}
+
+	@Test
 	void lazyListenerIsNotHiddenByABeanOfTheSameNameInAChildContext() {
 		try (GenericApplicationContext parent = new AnnotationConfigApplicationContext(Lambdas.class);
 				GenericApplicationContext child = new GenericApplicationContext(parent)) {
@@ -242,6 +254,20 @@ class LockEventMulticasterTests {
 		@Bean
 		ApplicationListener<?> anyEvent() {
 			return (event) -> this.calls.add("anyEvent");
+		}
+
+	}
+
+	private record BusyListenerFactory(List<RedLockEvent> received) implements FactoryBean<BusyListener> {
+
+		@Override
+		public BusyListener getObject() {
+			return new BusyListener(this.received);
+		}
+
+		@Override
+		public Class<?> getObjectType() {
+			return BusyListener.class;
 		}
 
 	}
