@@ -42,7 +42,7 @@ import org.springframework.core.ResolvableType;
 
 /**
  * Delivers an event to the application listeners that declare its type, on the publishing
- * thread. Catch-all listeners are excluded. A listener that fails does not affect the
+ * thread. Catch-all listeners are excluded. A listener that throws does not affect the
  * others.
  */
 class LockEventMulticaster extends SimpleApplicationEventMulticaster {
@@ -101,14 +101,20 @@ class LockEventMulticaster extends SimpleApplicationEventMulticaster {
 
 	// creates a lazy one now, since that is no longer possible during a shutdown
 	private void addSingleton(ConfigurableListableBeanFactory beans, String name) {
-		ResolvableType beanType = beans.containsBeanDefinition(name)
-				? beans.getMergedBeanDefinition(name).getResolvableType() : ResolvableType.NONE;
-		ResolvableType declared = beanType.as(ApplicationListener.class).getGeneric();
-		boolean mayListen = declared.resolve() == null || LOCK_EVENTS.stream().anyMatch(declared::isAssignableFrom);
+		ResolvableType declared = declaredEventType(beans, name);
+		boolean unknown = declared.resolve() == null;
+		boolean mayListen = unknown || LOCK_EVENTS.stream().anyMatch(declared::isAssignableFrom);
 		if (mayListen && beans.getBean(name) instanceof ApplicationListener<?> listener) {
 			this.declaredTypes.put(listener, declared);
 			addApplicationListener(listener);
 		}
+	}
+
+	private static ResolvableType declaredEventType(ConfigurableListableBeanFactory beans, String name) {
+		ResolvableType listenerType = (beans.containsBeanDefinition(name) && !beans.isFactoryBean(name))
+				? beans.getMergedBeanDefinition(name).getResolvableType()
+				: ResolvableType.forClass(beans.getType(name));
+		return listenerType.as(ApplicationListener.class).getGeneric();
 	}
 
 	/**
@@ -137,7 +143,8 @@ class LockEventMulticaster extends SimpleApplicationEventMulticaster {
 		}
 		boolean looksLikeCatchAll = super.supportsEvent(listener, OTHER_EVENT, sourceType);
 		ResolvableType declared = this.declaredTypes.getOrDefault(listener, ResolvableType.NONE);
-		return !looksLikeCatchAll || (declared.isAssignableFrom(eventType) && !declared.isAssignableFrom(OTHER_EVENT));
+		boolean declaresEvent = declared.isAssignableFrom(eventType) && !declared.isAssignableFrom(OTHER_EVENT);
+		return !looksLikeCatchAll || declaresEvent;
 	}
 
 	/**

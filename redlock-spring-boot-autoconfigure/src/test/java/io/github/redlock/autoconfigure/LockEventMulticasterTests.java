@@ -44,7 +44,11 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.ResolvableType;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.BDDMockito.then;
+import static org.mockito.BDDMockito.willReturn;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
 
 /**
  * Tests for {@link LockEventMulticaster}.
@@ -186,6 +190,16 @@ class LockEventMulticasterTests {
 	}
 
 	@Test
+	void factoryIsNotAskedForAListenerOfOtherEvents() throws Exception {
+		FactoryBean<TextListener> factory = mock();
+		given(factory.isSingleton()).willReturn(true);
+		willReturn(TextListener.class).given(factory).getObjectType();
+		this.context.getBeanFactory().registerSingleton("text", factory);
+		this.multicaster.addApplicationListeners();
+		then(factory).should(never()).getObject();
+	}
+
+	@Test
 	void prototypeIsCreatedForEachEvent() {
 		AtomicInteger created = new AtomicInteger();
 		this.context.registerBean(BusyListener.class, () -> {
@@ -255,6 +269,10 @@ class LockEventMulticasterTests {
 		ApplicationListener<?> anyEvent() {
 			return (event) -> this.calls.add("anyEvent");
 		}
+
+	}
+
+	interface TextListener extends ApplicationListener<PayloadApplicationEvent<String>> {
 
 	}
 
