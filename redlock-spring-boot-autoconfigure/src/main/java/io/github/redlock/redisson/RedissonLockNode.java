@@ -168,6 +168,7 @@ final class RedissonLockNode implements LockNode {
 		long retention = REHEARSAL_LEASE.toMillis();
 		CompletionStage<TimedReply> reply = execute(LockOperation.acquisition(request, 0, retention));
 		CompletionStage<TimedReply> refused = execute(LockOperation.acquisition(second, 0, retention));
+		// the refusal has queued it, but only joining reads its position
 		for (CompletionStage<?> step : List.of(refused, joinQueues(second), release(request, 0, false),
 				release(second, 0, false))) {
 			reply = step.thenCombine(reply, (done, answer) -> answer);

@@ -551,15 +551,21 @@ end
 -- queues (1 or 0).
 -- Returns 1 if the owner held any of the locks, or else 0.
 local function release(first, last, owner, unanswered, lease, ticket, stay_queued)
-  local call, released, held = redis.call, false, {}
+  local call, released = redis.call, false
+  -- the locks that the owner did not hold; created on demand, since a table would slow down every release
+  local missing
   for i = first, last do
     local removed = redis.pcall('hdel', KEYS[i], owner)
     -- nobody owns a key of another type, but other errors must be reported
     if removed ~= 1 and removed ~= 0 and occupancy().is_owner(KEYS[i], owner) == 1 then
       removed = call('hdel', KEYS[i], owner)
     end
-    held[i] = removed == 1
-    released = released or held[i]
+    if removed == 1 then
+      released = true
+    else
+      missing = missing or {}
+      missing[i] = true
+    end
   end
   -- a single unanswered request has arrived if the owner held a lock
   if unanswered ~= '0' and not (released and unanswered == '1') then
@@ -567,13 +573,14 @@ local function release(first, last, owner, unanswered, lease, ticket, stay_queue
   end
   -- last, so that a denied channel or a damaged queue leaves no lock behind
   for i = first, last do
-    if held[i] then
+    local held = not (missing and missing[i])
+    if held then
       -- the channel of Redisson's own lock
       call('publish', string.find(KEYS[i], '{', 1, true) and 'redisson_lock__channel:' .. KEYS[i]
           or 'redisson_lock__channel:{' .. KEYS[i] .. '}', '0')
     end
     if stay_queued == '1' or call('exists', 'redlock:queue:' .. KEYS[i]) == 1 then
-      queues().after_release(KEYS[i], string.sub(owner, 1, 12), ticket, stay_queued == '1', held[i])
+      queues().after_release(KEYS[i], string.sub(owner, 1, 12), ticket, stay_queued == '1', held)
     end
   end
   return released and '1' or '0'
