@@ -32,6 +32,7 @@ import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
@@ -50,6 +51,7 @@ class LockEventMulticaster extends SimpleApplicationEventMulticaster {
 	private static final ResolvableType OTHER_EVENT = ResolvableType.forClassWithGenerics(PayloadApplicationEvent.class,
 			OtherEvent.class);
 
+	// in a native image, getPermittedSubclasses() would need reflection metadata
 	private static final List<ResolvableType> LOCK_EVENTS = Stream
 		.of(Acquired.class, Busy.class, Released.class, Lost.class)
 		.map((payload) -> ResolvableType.forClassWithGenerics(PayloadApplicationEvent.class, payload))
@@ -89,7 +91,9 @@ class LockEventMulticaster extends SimpleApplicationEventMulticaster {
 
 	// the context lists neither lazy singletons nor beans of other scopes
 	private void addListenerBeans(ConfigurableListableBeanFactory beans) {
-		for (String name : beans.getBeanNamesForType(ApplicationListener.class, true, false)) {
+		for (String found : beans.getBeanNamesForType(ApplicationListener.class, true, false)) {
+			// a scoped bean and its proxy are one listener, and a lazy proxy is not found
+			String name = ScopedProxyUtils.isScopedTarget(found) ? ScopedProxyUtils.getOriginalBeanName(found) : found;
 			if (beans.isSingleton(name)) {
 				addSingleton(beans, name);
 			}

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 import io.github.redlock.Lease;
 import io.github.redlock.RedLockEvent;
@@ -28,10 +29,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanDefinitionHolder;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationEvent;
@@ -179,6 +185,23 @@ class LockEventMulticasterTests {
 		}
 	}
 
+	@ParameterizedTest
+	@MethodSource("lockEvents")
+	void lazyListenerForAnyLockEventIsCreatedAtTheStart(Class<?> payload) {
+		ResolvableType event = ResolvableType.forClassWithGenerics(PayloadApplicationEvent.class, payload);
+		RootBeanDefinition definition = new RootBeanDefinition();
+		definition.setTargetType(ResolvableType.forClassWithGenerics(ApplicationListener.class, event));
+		definition.setInstanceSupplier(() -> mock(ApplicationListener.class));
+		definition.setLazyInit(true);
+		this.context.registerBeanDefinition("lazy", definition);
+		this.multicaster.addApplicationListeners();
+		assertThat(this.context.getBeanFactory().containsSingleton("lazy")).isTrue();
+	}
+
+	static Class<?>[] lockEvents() {
+		return RedLockEvent.class.getPermittedSubclasses();
+	}
+
 	@Test
 	void lazyListenerForOtherEventsIsNotCreated() {
 		try (GenericApplicationContext lambdas = new AnnotationConfigApplicationContext(Lambdas.class)) {
@@ -213,6 +236,28 @@ class LockEventMulticasterTests {
 		assertThat(created).hasValue(2);
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "false, false", "false, true", "true, false", "true, true" })
+	void listenerBehindAScopedProxyReceivesEachEventOnce(boolean proxyTargetClass, boolean lazy) {
+		registerScopedProxy(() -> new BusyListener(this.received), proxyTargetClass);
+		this.context.getBeanDefinition("scoped").setLazyInit(lazy);
+		this.context.getBeanFactory().preInstantiateSingletons();
+		this.multicaster.addApplicationListeners();
+		this.multicaster.publish(BUSY);
+		this.multicaster.publish(LOST);
+		assertThat(this.received).containsExactly(BUSY);
+	}
+
+	@Test
+	void scopedProxyWithoutATargetDoesNotAffectOtherListeners() {
+		registerScopedProxy(() -> {
+			throw new IllegalStateException("No request is bound to this thread");
+		}, true);
+		addListener();
+		this.multicaster.publish(BUSY);
+		assertThat(this.received).containsExactly(BUSY);
+	}
+
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
 	void failingListenerIsLoggedAndDoesNotAffectTheNextOne(CapturedOutput output) {
@@ -222,6 +267,13 @@ class LockEventMulticasterTests {
 		this.multicaster.publish(BUSY);
 		assertThat(this.received).containsExactly(BUSY);
 		assertThat(output).contains("An application listener failed", "UnsupportedOperationException");
+	}
+
+	private void registerScopedProxy(Supplier<BusyListener> instances, boolean proxyTargetClass) {
+		BeanDefinition target = new RootBeanDefinition(BusyListener.class, BeanDefinition.SCOPE_PROTOTYPE, instances);
+		BeanDefinitionHolder proxy = ScopedProxyUtils.createScopedProxy(new BeanDefinitionHolder(target, "scoped"),
+				this.context, proxyTargetClass);
+		this.context.registerBeanDefinition(proxy.getBeanName(), proxy.getBeanDefinition());
 	}
 
 	private void addListener() {
@@ -290,7 +342,7 @@ class LockEventMulticasterTests {
 
 	}
 
-	private static final class BusyListener implements ApplicationListener<PayloadApplicationEvent<RedLockEvent.Busy>> {
+	static class BusyListener implements ApplicationListener<PayloadApplicationEvent<RedLockEvent.Busy>> {
 
 		private final List<RedLockEvent> received;
 
