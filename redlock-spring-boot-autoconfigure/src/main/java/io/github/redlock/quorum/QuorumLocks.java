@@ -34,6 +34,7 @@ import io.github.redlock.LockHolder;
 import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.RedLockException;
 import io.github.redlock.RedLockListener;
+import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.master.MasterStatus;
@@ -245,14 +246,14 @@ public final class QuorumLocks implements AutoCloseable {
 	public CompletableFuture<Integer> breakLock(String key) {
 		// like a release, it overtakes the callers that may be piling up for this lock
 		return Futures.continuedOn(
-				this.loop
-					.submitRelease(() -> this.inspection.owners(key).thenCompose((found) -> breakLock(key, found))),
+				this.loop.submitRelease(
+						() -> this.inspection.possibleHolders(key).thenCompose((found) -> breakLock(key, found))),
 				this.notifier.callbacks());
 	}
 
 	// names the owners, since the lock may change hands before the request arrives
-	private CompletableFuture<Integer> breakLock(String key, Map<Master, String> found) {
-		List<String> owners = List.copyOf(found.values());
+	private CompletableFuture<Integer> breakLock(String key, Map<Master, Busy> found) {
+		List<String> owners = found.values().stream().map(Busy::owner).toList();
 		this.context.callers().first(key).ifPresent((caller) -> caller.revoke(owners));
 		// a master counts even if the holder's own release has removed the lock first
 		QuorumCall call = new QuorumCall(this.quorum, (master, answer) -> master.breakLock(key, owners,

@@ -18,6 +18,7 @@ package io.github.redlock.quorum.round;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -78,12 +79,7 @@ public final class Inspection {
 		if (freeOnMajority || mostNamed == null) {
 			return null;
 		}
-		List<Busy> candidates = replies.possibleHolders()
-			.keySet()
-			.stream()
-			.map(replies::of)
-			.map(Busy.class::cast)
-			.toList();
+		Collection<Busy> candidates = replies.possibleHolders().values();
 		boolean unambiguous = replies.isHeldOnMajority() || candidates.stream().allMatch(Busy::isForeign)
 				|| candidates.stream().map(Busy::owner).distinct().count() == 1;
 		if (unambiguous) {
@@ -96,9 +92,9 @@ public final class Inspection {
 
 	/**
 	 * Find the {@link Replies#possibleHolders() possible holders} of a key.
-	 * @return a future of their owners, by master; it fails if too few masters answer
+	 * @return a future of them, by master; it fails if too few masters answer
 	 */
-	public CompletableFuture<Map<Master, String>> owners(String key) {
+	public CompletableFuture<Map<Master, Busy>> possibleHolders(String key) {
 		return inspect(key).thenApply((replies) -> requireQuorum(replies, key).possibleHolders());
 	}
 

@@ -208,18 +208,18 @@ public final class Replies {
 	}
 
 	/**
-	 * Return by master each owner that may have a majority, is named most often, or is
+	 * Return by master each holder that may have a majority, is named most often, or is
 	 * foreign.
 	 */
-	Map<Master, String> possibleHolders() {
-		Map<Master, String> owners = new LinkedHashMap<>();
+	Map<Master, Busy> possibleHolders() {
+		Map<Master, Busy> holders = new LinkedHashMap<>();
 		for (Master master : this.quorum.masters()) {
 			if (of(master) instanceof Busy busy && (busy.isForeign() || mayBeMajority(heldBy(busy.owner()))
 					|| heldBy(busy.owner()) == heldByOneOwner())) {
-				owners.put(master, busy.owner());
+				holders.put(master, busy);
 			}
 		}
-		return owners;
+		return holders;
 	}
 
 	/**

@@ -156,7 +156,13 @@ class InspectionTests {
 
 	private static Collection<String> owners(RecordingMaster... masters) {
 		Quorum quorum = RecordingMaster.quorum(List.of(masters), SETTINGS, Clocks.system(), NEVER);
-		return quorum.loop().submit(() -> new Inspection(quorum).owners("a")).join().values();
+		return quorum.loop()
+			.submit(() -> new Inspection(quorum).possibleHolders("a"))
+			.join()
+			.values()
+			.stream()
+			.map(Busy::owner)
+			.toList();
 	}
 
 }
