@@ -476,13 +476,14 @@ public class RedLockProperties {
 		/**
 		 * Upper bound of the first pause after a round without a quorum, or after a split
 		 * vote. While there is no quorum, the pauses are random, and their bound doubles
-		 * with each round.
+		 * with each pause.
 		 */
 		private Duration minDelay = Duration.ofMillis(20);
 
 		/**
-		 * Upper bound of all pauses while there is no quorum. It does not apply to a
-		 * contended lock, whose release the masters announce.
+		 * Upper bound of each pause while there is no quorum. While the masters answer
+		 * too late, one pause follows the other. It does not apply to a contended lock,
+		 * whose release the masters announce.
 		 */
 		private Duration maxDelay = Duration.ofMillis(500);
 

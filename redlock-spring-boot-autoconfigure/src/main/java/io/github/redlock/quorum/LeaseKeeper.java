@@ -54,7 +54,7 @@ final class LeaseKeeper {
 
 	private static final int RENEWALS_PER_LEASE = 3;
 
-	/** The minimum number of retries of a failed renewal before the next is due. */
+	/** The minimum number of retries in one interval, unless masters are overloaded. */
 	private static final int MIN_RETRIES = 4;
 
 	private final Quorum quorum;
@@ -73,7 +73,7 @@ final class LeaseKeeper {
 	/** The requests of the last confirmed renewal, until all masters have answered. */
 	private List<Withdrawal> lastConfirmed = List.of();
 
-	/** The number of renewals in a row that have failed. */
+	/** The number of renewals in a row that have failed or were held back. */
 	private int failures;
 
 	/** When the first of them failed, by the monotonic clock. */
@@ -100,7 +100,7 @@ final class LeaseKeeper {
 		// otherwise, a lease on a bare majority would depend on each of its masters
 		this.round.handleRefusals(this::repair);
 		if (this.lease.options().renew()) {
-			scheduleRenewal(restOfInterval(this.lease.grant().validSince()));
+			schedule(this::renew, restOfInterval(this.lease.grant().validSince()));
 		}
 	}
 
@@ -109,9 +109,9 @@ final class LeaseKeeper {
 		return interval().minus(asked.until(this.quorum.clocks().now()));
 	}
 
-	private void scheduleRenewal(Duration delay) {
+	private void schedule(Runnable renewal, Duration delay) {
 		if (!this.stopped) {
-			this.nextRenewal = this.quorum.loop().schedule(this::renew, delay);
+			this.nextRenewal = this.quorum.loop().schedule(renewal, delay);
 		}
 	}
 
@@ -126,14 +126,33 @@ final class LeaseKeeper {
 		this.lastRenewal = renewal;
 		renewal.whenComplete((renewed, failure) -> {
 			if (renewal == this.lastRenewal && (this.lease.options().renew() || this.retained)) {
-				this.failures = (failure == null && renewed) ? 0 : this.failures + 1;
-				// backs off: during an outage, all leases of this process retry
-				scheduleRenewal((this.failures == 0) ? restOfInterval(asked) : backOff());
+				if (failure == null && renewed) {
+					this.failures = 0;
+					schedule(this::renew, restOfInterval(asked));
+				}
+				else {
+					scheduleRetry(asked);
+				}
 			}
 		});
 		return renewal;
 	}
 
+	// overloaded masters may still confirm the request, and retries would keep them busy
+	private void scheduleRetry(Moment asked) {
+		this.failures++;
+		schedule(() -> {
+			Duration longest = this.retained ? interval() : Durations.min(interval(), this.lease.remaining());
+			if (this.quorum.isOverloaded() && asked.until(this.quorum.clocks().now()).compareTo(longest) < 0) {
+				scheduleRetry(asked);
+			}
+			else {
+				renew();
+			}
+		}, backOff());
+	}
+
+	// during an outage, all leases of this process retry
 	private Duration backOff() {
 		QuorumSettings settings = this.quorum.settings();
 		long now = this.quorum.clocks().nanoTime();
@@ -354,7 +373,7 @@ final class LeaseKeeper {
 			}, minimum);
 			this.retained = true;
 			if (!this.lease.options().renew()) {
-				scheduleRenewal(Duration.ZERO);
+				schedule(this::renew, Duration.ZERO);
 			}
 		}
 		finally {

@@ -186,7 +186,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 		return table;
 	}
 
-	private static LockNode node(InvocationHandler handler) {
+	static LockNode node(InvocationHandler handler) {
 		return (LockNode) Proxy.newProxyInstance(LockNode.class.getClassLoader(), new Class<?>[] { LockNode.class },
 				handler);
 	}

@@ -78,6 +78,8 @@ public final class Master implements MasterChannel.Listener {
 
 	private final VotingRight votingRight;
 
+	private boolean late;
+
 	private long misses;
 
 	/** When the first of these misses was noticed, by the monotonic clock. */
@@ -266,7 +268,7 @@ public final class Master implements MasterChannel.Listener {
 	public void missed() {
 		this.silentSince = (this.misses > 0) ? this.silentSince : this.clocks.nanoTime();
 		this.misses++;
-		if ((isSilent() || this.channel.isBacklogged()) && !this.suspended && !this.closed) {
+		if ((isSilent() || isBacklogged()) && !this.suspended && !this.closed) {
 			this.suspended = true;
 			logOutage("is suspended", suspensionReason());
 			this.channel.clear(suspensionReason());
@@ -277,11 +279,16 @@ public final class Master implements MasterChannel.Listener {
 		return this.misses >= MISSES_TO_SUSPEND && silence().compareTo(TOLERATED_SILENCE) >= 0;
 	}
 
+	private boolean isBacklogged() {
+		return this.channel.overdue().areTooOld(this.clocks.nanoTime());
+	}
+
 	private void answered(long sent) {
-		this.channel.acknowledge(sent);
+		this.late = this.channel.overdue().hasTimeoutSince(sent);
+		this.channel.overdue().acknowledge(sent);
 		this.misses = 0;
 		this.lastFailure = null;
-		if (this.suspended && !this.channel.isBacklogged()) {
+		if (this.suspended && !isBacklogged()) {
 			this.suspended = false;
 			this.pendingReleases.retry();
 		}
@@ -294,6 +301,13 @@ public final class Master implements MasterChannel.Listener {
 	private String suspensionReason() {
 		String reason = isSilent() ? "no answer for " + silence().toMillis() + " ms" : "its answers are seconds late";
 		return (this.lastFailure != null) ? reason + ", last failure: " + this.lastFailure : reason;
+	}
+
+	/**
+	 * Return whether a message timed out while the last answered one was under way.
+	 */
+	public boolean isLate() {
+		return this.late;
 	}
 
 	public boolean isSuspended() {

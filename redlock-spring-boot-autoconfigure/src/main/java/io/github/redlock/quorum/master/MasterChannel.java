@@ -134,19 +134,8 @@ final class MasterChannel {
 		this.waiting.removeWhile(condition, (request) -> request.fail(new NotSentException(reason, Duration.ZERO)));
 	}
 
-	/**
-	 * Return whether the master falls further and further behind.
-	 */
-	boolean isBacklogged() {
-		return this.overdue.areTooOld(this.clocks.nanoTime());
-	}
-
-	/**
-	 * Record an answer. As in TCP, it acknowledges all earlier messages, too.
-	 * @param sent when its request was sent, by the monotonic clock
-	 */
-	void acknowledge(long sent) {
-		this.overdue.removeSentUntil(sent);
+	OverdueMessages overdue() {
+		return this.overdue;
 	}
 
 	/**

@@ -38,23 +38,47 @@ final class OverdueMessages {
 
 	private long keys;
 
+	private long lastTimeout = Long.MIN_VALUE;
+
 	void add(int keys, long sent, long now) {
 		this.messages.add(new Overdue(keys, sent, now));
 		this.keys += keys;
+		this.lastTimeout = now;
 	}
 
-	void removeSentUntil(long sent) {
+	/**
+	 * Record an answer. As in TCP, it acknowledges all earlier messages, too.
+	 * @param sent when its request was sent
+	 */
+	void acknowledge(long sent) {
 		while (!this.messages.isEmpty() && this.messages.peek().sent - sent <= 0) {
 			this.keys -= this.messages.remove().keys;
 		}
+	}
+
+	/**
+	 * Return whether any message has timed out after a moment, acknowledged or not.
+	 */
+	boolean hasTimeoutSince(long time) {
+		return this.lastTimeout > time;
 	}
 
 	boolean haveTooManyKeys() {
 		return this.keys > MAX_KEYS;
 	}
 
+	/**
+	 * Return whether the master falls further and further behind.
+	 */
 	boolean areTooOld(long now) {
 		return !this.messages.isEmpty() && now - this.messages.peek().since > MAX_AGE.toNanos();
+	}
+
+	/**
+	 * Return whether all messages that had timed out by a moment are acknowledged.
+	 */
+	boolean areAcknowledgedUpTo(long time) {
+		return this.messages.isEmpty() || this.messages.peek().since - time > 0;
 	}
 
 	private record Overdue(int keys, long sent, long since) {

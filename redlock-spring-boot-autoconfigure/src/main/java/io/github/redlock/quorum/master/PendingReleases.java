@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The releases that a master has not confirmed yet. They are retried until it confirms
  * them, or rejects them for as long as their lease.
+ * <p>
+ * A release that has timed out may merely be waiting on an overloaded master. As in TCP
+ * (RFC 8985), it counts as lost only once a later request has been answered.
  */
 final class PendingReleases {
 
@@ -48,8 +51,8 @@ final class PendingReleases {
 
 	private final Clocks clocks;
 
-	/** The requests that acquired the locks, by their owner. */
-	private final Map<String, LockRequest> releases = new LinkedHashMap<>();
+	/** By owner, in the order of their last failures. */
+	private final Map<String, Release> releases = new LinkedHashMap<>();
 
 	/** By owner, when the master first replied with an error, by the monotonic clock. */
 	private final Map<String, Long> rejected = new HashMap<>();
@@ -71,15 +74,16 @@ final class PendingReleases {
 
 	void add(LockRequest request) {
 		boolean hasRoom = this.releases.size() < MAX_RELEASES && this.keys < MAX_KEYS;
-		if (hasRoom && this.releases.putIfAbsent(request.owner(), request) == null) {
+		if (hasRoom
+				&& this.releases.putIfAbsent(request.owner(), new Release(request, this.clocks.nanoTime())) == null) {
 			this.keys += request.keys().size();
 		}
 	}
 
 	void remove(String owner) {
-		LockRequest removed = this.releases.remove(owner);
+		Release removed = this.releases.remove(owner);
 		if (removed != null) {
-			this.keys -= removed.keys().size();
+			this.keys -= removed.request().keys().size();
 			this.rejected.remove(owner);
 		}
 	}
@@ -90,17 +94,27 @@ final class PendingReleases {
 	 */
 	void retry() {
 		if (this.inFlight.isEmpty() && !this.releases.isEmpty()) {
-			List<LockRequest> batch = this.releases.values().stream().limit(this.failed ? 1 : BATCH_SIZE).toList();
-			this.failed = false;
+			List<Release> batch = this.releases.values()
+				.stream()
+				.takeWhile(this::isLost)
+				.limit(this.failed ? 1 : BATCH_SIZE)
+				.toList();
 			batch.forEach(this::send);
 		}
+	}
+
+	// if its own answer had arrived, it would no longer be pending
+	private boolean isLost(Release release) {
+		return this.channel.overdue().areAcknowledgedUpTo(release.failedAt());
 	}
 
 	void retryForTheLastTime() {
 		List.copyOf(this.releases.values()).forEach(this::send);
 	}
 
-	private void send(LockRequest request) {
+	private void send(Release pending) {
+		this.failed = false;
+		LockRequest request = pending.request();
 		LockRequest release = request.forRelease();
 		this.channel.send(Priority.RELEASE, release, () -> this.node.release(release, LockNode.ALWAYS_TOMBSTONE, false),
 				(released, failure) -> retried(request, failure));
@@ -113,9 +127,9 @@ final class PendingReleases {
 			remove(owner);
 		}
 		else if (this.releases.remove(owner) != null) {
-			// behind the others, since a master may reject only this one
-			this.releases.put(owner, request);
 			long now = this.clocks.nanoTime();
+			// behind the others, since a master may reject only this one
+			this.releases.put(owner, new Release(request, now));
 			if (ErrorReplyException.isAnswer(failure)) {
 				this.rejected.putIfAbsent(owner, now);
 			}
@@ -127,6 +141,9 @@ final class PendingReleases {
 		if (this.inFlight.remove(owner) && !this.failed) {
 			retry();
 		}
+	}
+
+	private record Release(LockRequest request, long failedAt) {
 	}
 
 }

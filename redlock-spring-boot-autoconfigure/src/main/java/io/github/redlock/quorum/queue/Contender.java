@@ -69,7 +69,7 @@ public final class Contender {
 		this.quorum = quorum;
 		this.tickets = tickets;
 		this.retries = new RetrySchedule(quorum, announcements, random, caller.keys(),
-				() -> caller.runOrFail(this::awaitLimiter), this::overtakePolls);
+				() -> caller.runOrFail(this::roundDue), this::overtakePolls);
 	}
 
 	/**
@@ -94,6 +94,17 @@ public final class Contender {
 	 */
 	public void hurryFirstRound() {
 		this.retries.hurryFirstRound();
+	}
+
+	// the retries of many processes would keep overloaded masters from catching up
+	private void roundDue() {
+		boolean mastersFailed = this.round != null && !this.round.verdict().join().isContended();
+		if (mastersFailed && this.quorum.isOverloaded() && this.caller.timeLeft().compareTo(Duration.ZERO) > 0) {
+			this.retries.backOff(this.caller.timeLeft());
+		}
+		else {
+			awaitLimiter();
+		}
 	}
 
 	// the limiter orders by time: a poll counts from now, or old waiters starve new ones

@@ -94,8 +94,8 @@ final class RetrySchedule {
 
 	private int rounds;
 
-	/** How many rounds in a row were lost for other reasons than contention. */
-	private int failures;
+	/** How many back-offs have followed the last round that was lost to contention. */
+	private int backOffs;
 
 	/** How many rounds in a row have ended in a split vote. */
 	private int splits;
@@ -107,8 +107,8 @@ final class RetrySchedule {
 
 	/**
 	 * Create a schedule.
-	 * @param onRoundDue leads to {@link #roundBegins()} and then to {@link #retry},
-	 * unless {@link #end()} comes first
+	 * @param onRoundDue leads to {@link #roundBegins()} and then to {@link #retry}, or
+	 * else to {@link #backOff}, unless {@link #end()} comes first
 	 * @param onMayBeFree runs whenever the lock may have become free
 	 */
 	RetrySchedule(Quorum quorum, Announcements announcements, RandomGenerator random, List<String> keys,
@@ -200,15 +200,15 @@ final class RetrySchedule {
 		Verdict verdict = lost.verdict().join();
 		Replies replies = lost.replies();
 		this.splits = (verdict == Verdict.SPLIT) ? this.splits + 1 : 0;
-		this.failures = verdict.isContended() ? 0 : this.failures + 1;
 		if (verdict.isContended()) {
+			this.backOffs = 0;
 			// contenders release their grants soon, but an orphaned lock must expire
 			Duration wait = (this.splits == 1) ? this.quorum.settings().retryMinDelay() : replies.majorityFreeAfter();
 			awaitTurn(Durations.min(wait, longest), replies.masters(Granted.class::isInstance),
 					replies.hasForeignHolder());
 		}
 		else {
-			pauseFor(Durations.min(randomBackOff(), longest));
+			backOff(longest);
 		}
 	}
 
@@ -249,9 +249,9 @@ final class RetrySchedule {
 		return this.rounds;
 	}
 
-	private Duration randomBackOff() {
-		Duration bound = this.quorum.settings().maxBackOff(this.failures);
-		return Duration.ofNanos(this.random.nextLong(bound.toNanos()) + 1);
+	void backOff(Duration longest) {
+		Duration bound = this.quorum.settings().maxBackOff(++this.backOffs);
+		pauseFor(Durations.min(Duration.ofNanos(this.random.nextLong(bound.toNanos()) + 1), longest));
 	}
 
 	// ignores announcements, which the release of the lost round itself can cause

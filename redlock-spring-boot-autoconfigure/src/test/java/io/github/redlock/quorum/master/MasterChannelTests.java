@@ -135,11 +135,11 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 		this.millis += 60_000;
 		pass(70);
 		assertThat(this.missed).isOne();
-		assertThat(this.channel.isBacklogged()).isFalse();
+		assertThat(this.channel.overdue().areTooOld(nanoTime())).isFalse();
 		pass(10_100);
-		assertThat(this.channel.isBacklogged()).isTrue();
-		this.channel.acknowledge(nanoTime());
-		assertThat(this.channel.isBacklogged()).isFalse();
+		assertThat(this.channel.overdue().areTooOld(nanoTime())).isTrue();
+		this.channel.overdue().acknowledge(nanoTime());
+		assertThat(this.channel.overdue().areTooOld(nanoTime())).isFalse();
 	}
 
 	@Test
@@ -150,7 +150,7 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 		release(1);
 		sendFirst("renewal");
 		assertThat(this.messages).containsExactly(List.of("many keys"), List.of("renewal"));
-		this.loop.execute(() -> this.channel.acknowledge(nanoTime()));
+		this.loop.execute(() -> this.channel.overdue().acknowledge(nanoTime()));
 		pass(10);
 		assertThat(this.messages).hasSize(3).last().isEqualTo(List.of("release", "a"));
 	}

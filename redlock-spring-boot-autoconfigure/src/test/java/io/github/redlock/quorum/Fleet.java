@@ -1,0 +1,188 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.quorum;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import io.github.redlock.memory.LockTable;
+import io.github.redlock.quorum.master.AcquireReply.Recovering;
+import io.github.redlock.quorum.master.LockNode;
+import io.github.redlock.quorum.master.LockRequest;
+import io.github.redlock.quorum.master.TimedReply;
+import io.github.redlock.quorum.round.Quorum;
+import io.github.redlock.quorum.round.QuorumSettings;
+import io.github.redlock.quorum.time.EventLoop;
+
+/**
+ * Many processes with the default settings, and their masters, in virtual time. Each
+ * master executes one request after the other, so the processes delay each other.
+ */
+final class Fleet {
+
+	private static final QuorumSettings DEFAULTS = new QuorumSettings(Duration.ofMillis(50), Duration.ofMillis(20),
+			Duration.ofMillis(500), Duration.ofMinutes(1));
+
+	private static final Duration LATENCY = Duration.ofNanos(200_000);
+
+	private final PausedWorld time;
+
+	private final Random random = new Random(1);
+
+	private final List<Server> servers;
+
+	private final Map<String, Integer> requests = new HashMap<>();
+
+	/**
+	 * Create the masters.
+	 * @param time provides the clocks and the timer
+	 * @param timesPerScript for each master, how long a script takes on average
+	 */
+	Fleet(PausedWorld time, Duration... timesPerScript) {
+		this.time = time;
+		this.servers = Stream.of(timesPerScript).map(Server::new).toList();
+	}
+
+	/**
+	 * Start processes one after the other, within a second.
+	 * @param count the number of processes
+	 * @return their locks
+	 */
+	List<QuorumLocks> start(int count) {
+		List<LockNode> masters = this.servers.stream().map(PausedWorld::node).toList();
+		List<QuorumLocks> processes = new ArrayList<>();
+		for (int i = 0; i < count; i++) {
+			Quorum quorum = Quorum.of(masters, DEFAULTS, this.time,
+					new EventLoop(Runnable::run, this.time::schedule, () -> 0), QuorumObserver.NONE);
+			processes.add(new QuorumLocks(quorum, "process " + i, this.random, Runnable::run, List.of(),
+					QuorumObserver.NONE));
+			this.time.run(Duration.ofSeconds(1).dividedBy(count));
+		}
+		return processes;
+	}
+
+	void stallMasters(Duration length) {
+		this.servers.forEach(
+				(server) -> server.busyUntil = Math.max(server.busyUntil, this.time.nanoTime()) + length.toNanos());
+	}
+
+	void quarantine(int master) {
+		this.servers.get(master).inQuarantine = true;
+	}
+
+	void dropRequests(int master, boolean dropped) {
+		this.servers.get(master).dropsRequests = dropped;
+	}
+
+	/**
+	 * Count the requests of a kind.
+	 * @param method the name of a method of {@link LockNode}
+	 * @return how many were sent to all masters together
+	 */
+	int requests(String method) {
+		return this.requests.getOrDefault(method, 0);
+	}
+
+	private final class Server implements InvocationHandler {
+
+		private final Map<String, ObjIntConsumer<String>> subscribers = new HashMap<>();
+
+		private final LockTable table = new LockTable(Fleet.this.time::wallMicros, this::publish);
+
+		private final Duration timePerScript;
+
+		private long busyUntil;
+
+		private boolean dropsRequests;
+
+		private boolean inQuarantine;
+
+		Server(Duration timePerScript) {
+			this.timePerScript = timePerScript;
+		}
+
+		@Override
+		@SuppressWarnings("unchecked")
+		public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+			Fleet.this.requests.merge(method.getName(), 1, Integer::sum);
+			return switch (method.getName()) {
+				case "name" -> "master";
+				case "ping" -> executeCommand(() -> null);
+				case "subscribe" -> executeCommand(
+						() -> this.subscribers.put((String) arguments[0], (ObjIntConsumer<String>) arguments[2]))
+					.thenRun((Runnable) arguments[1]);
+				case "acquire" -> acquire((LockRequest) arguments[0], (Long) arguments[1]);
+				case "inspect" -> acquire(new LockRequest(List.of((String) arguments[0]), "", Duration.ZERO), 0);
+				case "confirm" ->
+					executeScript(() -> this.table.confirm((LockRequest) arguments[0], (Long) arguments[1]));
+				case "extend" -> executeScript(() -> this.table.extend((LockRequest) arguments[0]));
+				case "release" -> executeScript(() -> this.table.release((LockRequest) arguments[0],
+						(Integer) arguments[1], (Boolean) arguments[2]));
+				case "joinQueues" -> executeScript(() -> this.table.joinQueues((LockRequest) arguments[0]));
+				default -> InvocationHandler.invokeDefault(proxy, method, arguments);
+			};
+		}
+
+		private CompletableFuture<?> acquire(LockRequest request, long proposal) {
+			return executeScript(
+					() -> new TimedReply(this.inQuarantine ? new Recovering(DEFAULTS.maxLease(), Duration.ZERO)
+							: this.table.acquire(request, proposal), Fleet.this.time.wallMicros()));
+		}
+
+		private CompletableFuture<?> executeScript(Supplier<?> script) {
+			return execute(script, this.timePerScript);
+		}
+
+		private CompletableFuture<?> executeCommand(Supplier<?> command) {
+			return execute(command, this.timePerScript.dividedBy(5));
+		}
+
+		private CompletableFuture<?> execute(Supplier<?> request, Duration meanTime) {
+			if (this.dropsRequests) {
+				return new CompletableFuture<>();
+			}
+			PausedWorld time = Fleet.this.time;
+			long arrival = time.nanoTime() + LATENCY.toNanos();
+			this.busyUntil = Math.max(this.busyUntil, arrival) + Fleet.this.random.nextLong(2 * meanTime.toNanos());
+			CompletableFuture<Object> answer = new CompletableFuture<>();
+			time.schedule(() -> {
+				Object reply = request.get();
+				time.schedule(() -> answer.complete(reply), LATENCY);
+			}, Duration.ofNanos(this.busyUntil - time.nanoTime()));
+			return answer;
+		}
+
+		private void publish(String key, String process, int ahead) {
+			ObjIntConsumer<String> subscriber = this.subscribers.get(process);
+			if (subscriber != null) {
+				Fleet.this.time.schedule(() -> subscriber.accept(key, ahead), LATENCY);
+			}
+		}
+
+	}
+
+}
