@@ -142,6 +142,7 @@ final class LeaseKeeper {
 	private void scheduleRetry(Moment asked) {
 		this.failures++;
 		schedule(() -> {
+			// the age of the request reaches the remaining validity halfway to its end
 			Duration longest = this.retained ? interval() : Durations.min(interval(), this.lease.remaining());
 			if (this.quorum.isOverloaded() && asked.until(this.quorum.clocks().now()).compareTo(longest) < 0) {
 				scheduleRetry(asked);
