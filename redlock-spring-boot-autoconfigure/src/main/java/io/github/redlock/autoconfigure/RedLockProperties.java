@@ -74,9 +74,9 @@ public class RedLockProperties {
 	private Duration waitFor = Duration.ofSeconds(5);
 
 	/**
-	 * Maximum time for a master to answer a request. Set it far below the lease, and well
-	 * above the round trip to the nearest majority. Raise it if healthy masters are
-	 * suspended.
+	 * Time for a master to answer a request. A caller with wait time left waits longer if
+	 * no majority has answered by then. Set it far below the lease, and well above the
+	 * round trip to the nearest majority. Raise it if healthy masters are suspended.
 	 */
 	private Duration nodeTimeout = Duration.ofMillis(50);
 
@@ -481,9 +481,8 @@ public class RedLockProperties {
 		private Duration minDelay = Duration.ofMillis(20);
 
 		/**
-		 * Upper bound of each pause while there is no quorum. While the masters answer
-		 * too late, one pause follows the other. It does not apply to a contended lock,
-		 * whose release the masters announce.
+		 * Upper bound of each pause while there is no quorum. It does not apply to a
+		 * contended lock, whose release the masters announce.
 		 */
 		private Duration maxDelay = Duration.ofMillis(500);
 

@@ -182,7 +182,7 @@ final class Acquisition implements Contender.Caller {
 		if (lost != null) {
 			return lost.holderResolved();
 		}
-		firsts.forEach((first) -> first.contender.hurryFirstRound());
+		firsts.forEach((first) -> first.contender.hurry());
 		// complete at once if one of them holds the lock
 		return CompletableFuture
 			.anyOf(firsts.stream().map((first) -> first.explained).toArray(CompletableFuture[]::new));

@@ -54,8 +54,8 @@ final class LeaseKeeper {
 
 	private static final int RENEWALS_PER_LEASE = 3;
 
-	/** The minimum number of retries in one interval, unless masters are overloaded. */
-	private static final int MIN_RETRIES = 4;
+	/** More would add to the load of masters that may still confirm the renewal. */
+	private static final int RETRIES_PER_INTERVAL = 4;
 
 	private final Quorum quorum;
 
@@ -67,17 +67,14 @@ final class LeaseKeeper {
 
 	private Timer.Cancellable nextRenewal = Timer.Cancellable.NONE;
 
-	/** Only the most recent renewal schedules the next one. */
-	private CompletableFuture<Boolean> lastRenewal = CompletableFuture.completedFuture(true);
+	/** How many renewals have begun. Only the last one schedules the next. */
+	private long renewals;
+
+	/** Whether no majority has confirmed the last renewal yet. */
+	private boolean unconfirmed;
 
 	/** The requests of the last confirmed renewal, until all masters have answered. */
 	private List<Withdrawal> lastConfirmed = List.of();
-
-	/** The number of renewals in a row that have failed or were held back. */
-	private int failures;
-
-	/** When the first of them failed, by the monotonic clock. */
-	private long failingSince;
 
 	/** Whether the lease is closed, and only {@code atLeast} keeps its lock. */
 	private boolean retained;
@@ -99,9 +96,7 @@ final class LeaseKeeper {
 	void begin() {
 		// otherwise, a lease on a bare majority would depend on each of its masters
 		this.round.handleRefusals(this::repair);
-		if (this.lease.options().renew()) {
-			schedule(this::renew, restOfInterval(this.lease.grant().validSince()));
-		}
+		scheduleNext(restOfInterval(this.lease.grant().validSince()));
 	}
 
 	// like the validity, the interval starts with the request, however late the answer is
@@ -109,9 +104,10 @@ final class LeaseKeeper {
 		return interval().minus(asked.until(this.quorum.clocks().now()));
 	}
 
-	private void schedule(Runnable renewal, Duration delay) {
-		if (!this.stopped) {
-			this.nextRenewal = this.quorum.loop().schedule(renewal, delay);
+	private void scheduleNext(Duration delay) {
+		if (!this.stopped && (this.lease.options().renew() || this.retained)) {
+			this.nextRenewal.cancel();
+			this.nextRenewal = this.quorum.loop().schedule(this::renew, delay);
 		}
 	}
 
@@ -121,53 +117,21 @@ final class LeaseKeeper {
 	 */
 	CompletableFuture<Boolean> renew() {
 		this.nextRenewal.cancel();
-		Moment asked = this.quorum.clocks().now();
-		CompletableFuture<Boolean> renewal = Futures.done().thenCompose((begun) -> askMasters(asked));
-		this.lastRenewal = renewal;
-		renewal.whenComplete((renewed, failure) -> {
-			if (renewal == this.lastRenewal && (this.lease.options().renew() || this.retained)) {
-				if (failure == null && renewed) {
-					this.failures = 0;
-					schedule(this::renew, restOfInterval(asked));
-				}
-				else {
-					scheduleRetry(asked);
-				}
+		this.unconfirmed = true;
+		long number = ++this.renewals;
+		return Futures.done().thenCompose((begun) -> askMasters(number)).whenComplete((renewed, failure) -> {
+			if (number == this.renewals && this.unconfirmed) {
+				scheduleNext(retryDelay());
 			}
 		});
-		return renewal;
 	}
 
-	// overloaded masters may still confirm the request, and retries would keep them busy
-	private void scheduleRetry(Moment asked) {
-		this.failures++;
-		schedule(() -> {
-			// the age of the request reaches the remaining validity halfway to its end
-			Duration longest = this.retained ? interval() : Durations.min(interval(), this.lease.remaining());
-			if (this.quorum.isOverloaded() && asked.until(this.quorum.clocks().now()).compareTo(longest) < 0) {
-				scheduleRetry(asked);
-			}
-			else {
-				renew();
-			}
-		}, backOff());
-	}
-
-	// during an outage, all leases of this process retry
-	private Duration backOff() {
-		QuorumSettings settings = this.quorum.settings();
-		long now = this.quorum.clocks().nanoTime();
-		this.failingSince = (this.failures == 1) ? now : this.failingSince;
-		Duration longest = Durations.divide(interval(), MIN_RETRIES);
-		Duration pause = Durations.min(settings.maxBackOff(this.failures), longest);
-		if (this.retained) {
-			// a lock that outlasts a long outage has a long atLeast, and is in no hurry
-			return (now - this.failingSince > settings.maxLease().toNanos()) ? longest : pause;
-		}
-		// the retry must come before the lease ends, which may be well before the
-		// interval does
-		return Durations.min(pause,
-				Durations.max(Durations.divide(this.lease.remaining(), 2), settings.retryMinDelay()));
+	// the lease may end well before the interval; after that, only atLeast keeps the lock
+	private Duration retryDelay() {
+		Duration longest = Durations.divide(interval(), RETRIES_PER_INTERVAL);
+		Duration left = this.lease.remainingEvenIfClosed();
+		Duration beforeExpiry = Durations.max(Durations.divide(left, 2), this.quorum.settings().retryMinDelay());
+		return left.isNegative() ? longest : Durations.min(longest, beforeExpiry);
 	}
 
 	// each request for a retained lock covers the rest of atLeast, so that few suffice
@@ -176,7 +140,8 @@ final class LeaseKeeper {
 				RENEWALS_PER_LEASE);
 	}
 
-	private CompletableFuture<Boolean> askMasters(Moment asked) {
+	private CompletableFuture<Boolean> askMasters(long number) {
+		Moment asked = this.quorum.clocks().now();
 		LockRequest request = this.round.request().withLease(leaseToRequest());
 		Duration validity = this.quorum.settings().validityOf(request.lease());
 		if (this.stopped || validity.compareTo(Duration.ZERO) <= 0) {
@@ -188,6 +153,10 @@ final class LeaseKeeper {
 		call.agreed().thenRun(() -> {
 			this.lease.extendValidity(asked, validity);
 			call.handleRefusals(this::repair);
+			if (number == this.renewals) {
+				this.unconfirmed = false;
+				scheduleNext(restOfInterval(asked));
+			}
 		});
 		return call.decided().thenApply((decided) -> renewalDecided(call, request.lease()));
 	}
@@ -261,7 +230,7 @@ final class LeaseKeeper {
 			this.quorum.renewalLogger()
 				.failed("renewal", "The lock on " + this.lease.keys() + " was not renewed in time: it expires in "
 						+ left.toMillis() + " ms");
-			if (this.lastRenewal.isDone() && this.failures == 0) {
+			if (!this.unconfirmed) {
 				renew();
 			}
 		}
@@ -374,7 +343,7 @@ final class LeaseKeeper {
 			}, minimum);
 			this.retained = true;
 			if (!this.lease.options().renew()) {
-				schedule(this::renew, Duration.ZERO);
+				scheduleNext(Duration.ZERO);
 			}
 		}
 		finally {

@@ -91,7 +91,7 @@ class ErraticMasterTests {
 	}
 
 	@Test
-	void leaseThatOnlyLateConfirmationsKeepIsRetriedOftenOnlyIfRenewalsAreRejected() {
+	void leaseThatOnlyLateConfirmationsKeepIsRetriedOnlyIfRenewalsAreRejected() {
 		this.world.crashFastMaster();
 		Lease lease = this.world.process().acquireAsync(List.of("a"), ONCE).join();
 		this.world.delayConfirmationOfRenewals(Duration.ofMillis(80));
@@ -99,12 +99,12 @@ class ErraticMasterTests {
 		int before = this.world.renewals();
 		this.world.run(PausedWorld.LEASE);
 		assertThat(lease.isValid()).isTrue();
-		assertThat(this.world.renewals() - before).as("to two masters").isBetween(6, 20);
+		assertThat(this.world.renewals() - before).as("three to two masters").isEqualTo(6);
 		this.world.loseRenewals(true);
 		this.world.run(PausedWorld.LEASE.dividedBy(3));
 		before = this.world.renewals();
-		this.world.run(Duration.ofSeconds(1));
-		assertThat(this.world.renewals() - before).as("to two masters, every 100 ms").isEqualTo(20);
+		this.world.run(PausedWorld.LEASE.dividedBy(4));
+		assertThat(this.world.renewals() - before).as("to two masters, every twelfth of the lease").isEqualTo(6);
 	}
 
 	@ParameterizedTest

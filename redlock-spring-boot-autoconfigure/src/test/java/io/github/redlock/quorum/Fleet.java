@@ -132,8 +132,7 @@ final class Fleet {
 			return switch (method.getName()) {
 				case "name" -> "master";
 				case "ping" -> executeCommand(() -> null);
-				case "subscribe" -> executeCommand(
-						() -> this.subscribers.put((String) arguments[0], (ObjIntConsumer<String>) arguments[2]))
+				case "subscribe" -> subscribe((String) arguments[0], (ObjIntConsumer<String>) arguments[2])
 					.thenRun((Runnable) arguments[1]);
 				case "acquire" -> acquire((LockRequest) arguments[0], (Long) arguments[1]);
 				case "inspect" -> acquire(new LockRequest(List.of((String) arguments[0]), "", Duration.ZERO), 0);
@@ -145,6 +144,16 @@ final class Fleet {
 				case "joinQueues" -> executeScript(() -> this.table.joinQueues((LockRequest) arguments[0]));
 				default -> InvocationHandler.invokeDefault(proxy, method, arguments);
 			};
+		}
+
+		// as in production, a subscription begins once the master can be reached
+		private CompletableFuture<?> subscribe(String process, ObjIntConsumer<String> announced) {
+			if (!this.dropsRequests) {
+				return executeCommand(() -> this.subscribers.put(process, announced));
+			}
+			CompletableFuture<Void> retry = new CompletableFuture<>();
+			Fleet.this.time.schedule(() -> retry.complete(null), Duration.ofMillis(200));
+			return retry.thenCompose((due) -> subscribe(process, announced));
 		}
 
 		private CompletableFuture<?> acquire(LockRequest request, long proposal) {

@@ -46,7 +46,7 @@ class RetryStormTests {
 	private final PausedWorld world = new PausedWorld();
 
 	@ParameterizedTest
-	@CsvSource({ "75, 2", "150, 4", "200, 8" })
+	@CsvSource({ "75, 2", "150, 3", "200, 5" })
 	void burstOfProcessesIsServedAndCostsNoLease(int processes, int seconds) {
 		Fleet fleet = new Fleet(this.world, SLOW, SLOW, SLOW);
 		CompletableFuture<Lease> held = fleet.start(1).get(0).acquireAsync(List.of("held"), PATIENT);
@@ -69,15 +69,22 @@ class RetryStormTests {
 		assertServedWithin(Duration.ofSeconds(5), lockOnce(fleet.start(150)));
 	}
 
-	@Test
-	void slowMinorityDoesNotHoldBackRetries() {
-		Fleet fleet = new Fleet(this.world, FAST, FAST, Duration.ofMillis(400));
-		List<QuorumLocks> processes = fleet.start(1);
-		this.world.run(Duration.ofSeconds(5));
-		fleet.dropRequests(0, true);
-		List<CompletableFuture<Lease>> callers = lockOnce(processes);
-		fleet.dropRequests(0, false);
-		assertServedWithin(Duration.ofMillis(100), callers);
+	@ParameterizedTest
+	@CsvSource({ "150, 1, 10", "300, 300, 1" })
+	void burstIsServedEvenIfCallersThatGiveUpTryAgainAtOnce(int processes, int keys, int seconds) {
+		Fleet fleet = new Fleet(this.world, SLOW, SLOW, SLOW);
+		Lease held = acquire(fleet.start(1).get(0));
+		List<CompletableFuture<Lease>> callers = new ArrayList<>();
+		for (QuorumLocks locks : fleet.start(processes)) {
+			callers.add(releaseAfterWork(tryUntilAcquired(locks, List.of("key:" + callers.size() % keys))));
+		}
+		assertServedWithin(Duration.ofSeconds(seconds), callers);
+		assertThat(held.isValid()).isTrue();
+	}
+
+	private static CompletableFuture<Lease> tryUntilAcquired(QuorumLocks locks, List<String> keys) {
+		return locks.acquireAsync(keys, PATIENT.withWaitFor(Duration.ofSeconds(1)))
+			.exceptionallyCompose((failure) -> tryUntilAcquired(locks, keys));
 	}
 
 	@Test
@@ -89,7 +96,7 @@ class RetryStormTests {
 					processes.get(i / 5).acquireAsync(List.of("held:" + i), PATIENT.withLease(Duration.ofSeconds(10))));
 			this.world.run(Duration.ofMillis(5));
 		}
-		assertServedWithin(Duration.ofSeconds(10), lockOnce(processes));
+		assertServedWithin(Duration.ofSeconds(5), lockOnce(processes));
 		assertThat(held).allSatisfy((lease) -> assertThat(lease).isCompletedWithValueMatching(Lease::isValid));
 	}
 
@@ -117,20 +124,6 @@ class RetryStormTests {
 		lockOnce(fleet.start(300));
 		this.world.run(Duration.ofSeconds(15));
 		assertThat(held.isValid()).isTrue();
-	}
-
-	@Test
-	void callerAsksAnOverloadedMasterAgainOnlyWhenItsWaitTimeEnds() {
-		QuorumLocks locks = this.world.process();
-		this.world.slowDownMaster(FAST);
-		this.world.delayMessages(Duration.ofMillis(80), Duration.ofMillis(80));
-		this.world.run(Duration.ofSeconds(1));
-		CompletableFuture<Lease> caller = locks.acquireAsync(KEYS, PATIENT.withWaitFor(Duration.ofSeconds(5)));
-		this.world.run(Duration.ofMillis(5100));
-		assertThat(caller).failsWithin(Duration.ZERO)
-			.withThrowableThat()
-			.withCauseInstanceOf(QuorumUnavailableException.class);
-		assertThat(this.world.requests()).isEqualTo(2);
 	}
 
 	@Test
@@ -168,17 +161,6 @@ class RetryStormTests {
 		assertServedWithin(Duration.ofSeconds(1), callers);
 	}
 
-	@Test
-	void pauseOfTheProcessesIsNotMistakenForOverload() {
-		List<QuorumLocks> processes = new Fleet(this.world, FAST).start(10);
-		List<CompletableFuture<Lease>> callers = processes.stream()
-			.map((locks) -> locks.acquireAsync(List.of("own:" + processes.indexOf(locks)), PATIENT))
-			.toList();
-		this.world.pauseAt(1, Duration.ofSeconds(5));
-		this.world.nanoTime();
-		assertServedWithin(Duration.ofMillis(50), callers);
-	}
-
 	private Lease acquire(QuorumLocks locks) {
 		CompletableFuture<Lease> lease = locks.acquireAsync(KEYS, PATIENT);
 		assertServedWithin(Duration.ofMillis(10), List.of(lease));
@@ -186,12 +168,12 @@ class RetryStormTests {
 	}
 
 	private List<CompletableFuture<Lease>> lockOnce(List<QuorumLocks> processes) {
-		List<CompletableFuture<Lease>> callers = processes.stream()
-			.map((locks) -> locks.acquireAsync(KEYS, PATIENT))
-			.toList();
-		callers.forEach((caller) -> caller
-			.thenAccept((lease) -> this.world.schedule(lease::closeAsync, Duration.ofMillis(10))));
-		return callers;
+		return processes.stream().map((locks) -> releaseAfterWork(locks.acquireAsync(KEYS, PATIENT))).toList();
+	}
+
+	private CompletableFuture<Lease> releaseAfterWork(CompletableFuture<Lease> caller) {
+		caller.thenAccept((lease) -> this.world.schedule(lease::closeAsync, Duration.ofMillis(10)));
+		return caller;
 	}
 
 	private void assertServedWithin(Duration time, List<CompletableFuture<Lease>> callers) {

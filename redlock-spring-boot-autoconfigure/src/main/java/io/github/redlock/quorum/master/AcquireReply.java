@@ -72,6 +72,13 @@ public sealed interface AcquireReply {
 	}
 
 	/**
+	 * Return whether the master has not answered in time, but may still do so.
+	 */
+	default boolean isTimeout() {
+		return this instanceof Unknown unknown && unknown.condition() == Condition.HUNG;
+	}
+
+	/**
 	 * Describe a request that has failed, or was not sent.
 	 */
 	static AcquireReply of(Throwable failure) {

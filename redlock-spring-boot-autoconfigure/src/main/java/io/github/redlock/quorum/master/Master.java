@@ -58,6 +58,9 @@ public final class Master implements MasterChannel.Listener {
 	/** The minimum silence before a suspension: a short pause can fail many requests. */
 	private static final Duration TOLERATED_SILENCE = Duration.ofMillis(100);
 
+	/** After this silence, no late answer is expected. */
+	private static final Duration DEAD_AFTER = Duration.ofSeconds(1);
+
 	private final int index;
 
 	private final LockNode node;
@@ -77,8 +80,6 @@ public final class Master implements MasterChannel.Listener {
 	private final OutageLogger outage;
 
 	private final VotingRight votingRight;
-
-	private boolean late;
 
 	private long misses;
 
@@ -284,7 +285,6 @@ public final class Master implements MasterChannel.Listener {
 	}
 
 	private void answered(long sent) {
-		this.late = this.channel.overdue().hasTimeoutSince(sent);
 		this.channel.overdue().acknowledge(sent);
 		this.misses = 0;
 		this.lastFailure = null;
@@ -304,10 +304,11 @@ public final class Master implements MasterChannel.Listener {
 	}
 
 	/**
-	 * Return whether a message timed out while the last answered one was under way.
+	 * Return whether requests that have timed out may still be answered. They are lost
+	 * once a later one is answered, or this master has been silent for a second.
 	 */
-	public boolean isLate() {
-		return this.late;
+	public boolean mayStillAnswer() {
+		return !this.channel.overdue().isEmpty() && silence().compareTo(DEAD_AFTER) < 0;
 	}
 
 	public boolean isSuspended() {

@@ -38,12 +38,9 @@ final class OverdueMessages {
 
 	private long keys;
 
-	private long lastTimeout = Long.MIN_VALUE;
-
 	void add(int keys, long sent, long now) {
 		this.messages.add(new Overdue(keys, sent, now));
 		this.keys += keys;
-		this.lastTimeout = now;
 	}
 
 	/**
@@ -56,11 +53,8 @@ final class OverdueMessages {
 		}
 	}
 
-	/**
-	 * Return whether any message has timed out after a moment, acknowledged or not.
-	 */
-	boolean hasTimeoutSince(long time) {
-		return this.lastTimeout > time;
+	boolean isEmpty() {
+		return this.messages.isEmpty();
 	}
 
 	boolean haveTooManyKeys() {

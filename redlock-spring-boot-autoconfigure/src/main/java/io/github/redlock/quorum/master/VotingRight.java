@@ -57,8 +57,6 @@ public final class VotingRight {
 
 	private boolean hadData;
 
-	private boolean abstains;
-
 	VotingRight(Master master, LockNode node, Clocks clocks, Timer timer) {
 		this.master = master;
 		this.node = node;
@@ -85,13 +83,6 @@ public final class VotingRight {
 	}
 
 	/**
-	 * Return whether the master was in quarantine or without a replica at its last reply.
-	 */
-	public boolean abstains() {
-		return this.abstains;
-	}
-
-	/**
 	 * Learn from a reply, and check the clock of the master.
 	 * @param sent when the request was sent, by the monotonic clock
 	 * @param received when the reply arrived, by the monotonic clock
@@ -104,7 +95,6 @@ public final class VotingRight {
 		this.clock.replied(sent, received, timed.time());
 		AcquireReply reply = timed.reply();
 		this.hadData |= !(reply instanceof NewMaster);
-		this.abstains = reply instanceof Recovering || reply instanceof Unreplicated;
 		// 1 ms only means that the request did not contain the agreed time yet
 		if (reply instanceof Recovering recovering && recovering.remaining().toMillis() > 1) {
 			this.master.logOutage(IN_QUARANTINE, reply);

@@ -69,7 +69,7 @@ public final class Contender {
 		this.quorum = quorum;
 		this.tickets = tickets;
 		this.retries = new RetrySchedule(quorum, announcements, random, caller.keys(),
-				() -> caller.runOrFail(this::roundDue), this::overtakePolls);
+				() -> caller.runOrFail(this::awaitLimiter), this::overtakePolls);
 	}
 
 	/**
@@ -82,28 +82,20 @@ public final class Contender {
 	/**
 	 * Join the queues of the masters at the end of a batch, and wait for the next turn.
 	 * @param release completes when the release is confirmed or has failed; only
-	 * {@link #hurryFirstRound()} waits for it
+	 * {@link #hurry()} waits for it
 	 */
 	public void rejoinQueues(CompletableFuture<?> release) {
 		this.retries.rejoinQueues(release, newRequest(1), this.caller.timeLeft());
 	}
 
 	/**
-	 * Cut short the wait that {@link #rejoinQueues} has begun, to learn who holds the
-	 * lock.
+	 * Learn soon why the lock cannot be acquired, because another caller has to report
+	 * that. This cuts short the wait after {@link #rejoinQueues}, or for late replies.
 	 */
-	public void hurryFirstRound() {
+	public void hurry() {
 		this.retries.hurryFirstRound();
-	}
-
-	// the retries of many processes would keep overloaded masters from catching up
-	private void roundDue() {
-		boolean mastersFailed = this.round != null && !this.round.verdict().join().isContended();
-		if (mastersFailed && this.quorum.isOverloaded() && this.caller.timeLeft().compareTo(Duration.ZERO) > 0) {
-			this.retries.backOff(this.caller.timeLeft());
-		}
-		else {
-			awaitLimiter();
+		if (this.round != null) {
+			this.round.stopAwaitingLateReplies();
 		}
 	}
 
@@ -155,7 +147,8 @@ public final class Contender {
 			this.largestToken = Math.max(this.largestToken, this.round.replies().max(AcquireReply::token));
 		}
 		LockRequest request = newRequest(this.caller.expectsBatch() ? Grant.MAX_BATCH_SIZE : 1);
-		return Round.above(this.largestToken, this.quorum, request, this.retries.splitTimeout(stepTimeout()));
+		return Round.above(this.largestToken, this.quorum, request, this.retries.splitTimeout(stepTimeout()),
+				this.caller.timeLeft());
 	}
 
 	private LockRequest newRequest(int tokens) {

@@ -107,8 +107,8 @@ final class RetrySchedule {
 
 	/**
 	 * Create a schedule.
-	 * @param onRoundDue leads to {@link #roundBegins()} and then to {@link #retry}, or
-	 * else to {@link #backOff}, unless {@link #end()} comes first
+	 * @param onRoundDue leads to {@link #roundBegins()} and then to {@link #retry},
+	 * unless {@link #end()} comes first
 	 * @param onMayBeFree runs whenever the lock may have become free
 	 */
 	RetrySchedule(Quorum quorum, Announcements announcements, RandomGenerator random, List<String> keys,
@@ -249,7 +249,7 @@ final class RetrySchedule {
 		return this.rounds;
 	}
 
-	void backOff(Duration longest) {
+	private void backOff(Duration longest) {
 		Duration bound = this.quorum.settings().maxBackOff(++this.backOffs);
 		pauseFor(Durations.min(Duration.ofNanos(this.random.nextLong(bound.toNanos()) + 1), longest));
 	}

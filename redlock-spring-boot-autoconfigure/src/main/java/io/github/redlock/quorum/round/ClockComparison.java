@@ -23,9 +23,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.github.redlock.quorum.master.AcquireReply;
-import io.github.redlock.quorum.master.AcquireReply.Unknown;
 import io.github.redlock.quorum.master.Master;
-import io.github.redlock.quorum.master.MasterStatus.Condition;
 import io.github.redlock.quorum.master.MicrosRange;
 import io.github.redlock.quorum.master.ObservedClock;
 import io.github.redlock.quorum.time.Moment;
@@ -95,7 +93,7 @@ final class ClockComparison {
 		if (isProven(suspension, clocks)) {
 			acceptOrQuarantine(answered, suspension);
 		}
-		else if (replies.count(ClockComparison::mayStillReply) == 0) {
+		else if (replies.count(AcquireReply::isTimeout) == 0) {
 			ageLeases(longestPossibleSuspension(clocks));
 			acceptOrQuarantine(answered, suspension);
 		}
@@ -154,10 +152,6 @@ final class ClockComparison {
 		}
 		this.local.accept();
 		this.aged = 0;
-	}
-
-	private static boolean mayStillReply(AcquireReply reply) {
-		return reply instanceof Unknown unknown && unknown.condition() == Condition.HUNG;
 	}
 
 	/**

@@ -165,17 +165,6 @@ public record Quorum(List<Master> masters, int majority, QuorumSettings settings
 		return (times.size() >= this.majority) ? times.get(times.size() - 1 - (size() - this.majority)) : 0;
 	}
 
-	/**
-	 * Return whether masters answer too late, and the others are no majority. Even
-	 * without any rounds, {@link MasterWatch} keeps this up to date.
-	 */
-	public boolean isOverloaded() {
-		long timely = this.masters.stream()
-			.filter((master) -> !master.isLate() && !master.isSuspended() && !master.votingRight().abstains())
-			.count();
-		return timely < this.majority && this.masters.stream().anyMatch(Master::isLate);
-	}
-
 	public Duration nodeTimeout() {
 		return this.settings.nodeTimeout();
 	}

@@ -127,12 +127,20 @@ public final class Replies {
 	}
 
 	/**
-	 * Return whether no majority can grant the lock any longer, and the missing replies
+	 * Return whether no majority can grant the lock in time, and the missing replies
 	 * cannot change the reason. Without them, a missing quorum could look like a lock
 	 * that is held.
 	 */
 	boolean isLost() {
 		return !isMajority(granted() + missing()) && (hasMajorityVoted() || !isMajority(votes() + missing()));
+	}
+
+	/**
+	 * Return whether no majority has voted, but late replies may still complete one.
+	 */
+	boolean needsLateReplies() {
+		int late = (int) masters(AcquireReply::isTimeout).stream().filter(Master::mayStillAnswer).count();
+		return !hasMajorityVoted() && isMajority(votes() + missing() + late);
 	}
 
 	boolean hasMajorityVoted() {

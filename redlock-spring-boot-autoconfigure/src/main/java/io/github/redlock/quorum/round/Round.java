@@ -38,14 +38,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * The lock of one owner on all masters. It is requested from all of them at the same
  * time, in one round of Redlock. The round ends as soon as a majority has granted the
- * lock and confirmed its fencing token, or can no longer grant it. It does not wait long
- * for slow masters that could decide a split vote. If it is won, the lock has fencing
- * tokens to issue, is restored on masters that lack it, and is finally released.
+ * lock and confirmed its fencing token, or can no longer grant it. If it is won, the lock
+ * has fencing tokens to issue, is restored on masters that lack it, and is finally
+ * released.
+ * <p>
+ * Once a majority has voted, the round does not wait long for slow masters. Until then,
+ * it waits even for those that have timed out. A retry would only queue up behind its own
+ * request, and the retries of many processes would keep the masters overloaded.
  *
  * @see <a href="https://redis.io/docs/latest/develop/use/patterns/distributed-locks/">The
  * Redlock algorithm</a>
  */
 public final class Round {
+
+	/** A late majority leaves two thirds of the lease, as when a renewal is due. */
+	private static final int LATE_TIMEOUT_DIVISOR = 3;
 
 	private final Quorum quorum;
 
@@ -69,6 +76,8 @@ public final class Round {
 	private Consumer<Master> onLateRefusal = (master) -> {
 	};
 
+	private Duration lateTimeout;
+
 	/** Whether further replies can change the verdict. */
 	private boolean voting = true;
 
@@ -83,26 +92,32 @@ public final class Round {
 	 * @param proposal the fencing token to store, or zero if the time is unknown
 	 * @param splitTimeout how long to wait for the other masters once a majority has
 	 * answered and the vote is split
+	 * @param lateTimeout how long from the start to wait for masters that have timed out
 	 */
-	Round(Quorum quorum, LockRequest request, Moment start, long proposal, Duration splitTimeout) {
+	Round(Quorum quorum, LockRequest request, Moment start, long proposal, Duration splitTimeout,
+			Duration lateTimeout) {
 		this.quorum = quorum;
 		this.request = request;
 		this.start = start;
 		this.proposal = proposal;
 		this.splitTimeout = splitTimeout;
+		this.lateTimeout = lateTimeout;
 		this.replies = new Replies(quorum);
 		quorum.masters().forEach((master) -> this.claims.add(new Claim(this, master, quorum.settings().maxLease())));
 	}
 
 	/**
 	 * Create a round whose lease begins now, and whose tokens exceed a known one.
+	 * @param timeLeft how long the caller can wait for late replies
 	 */
-	public static Round above(long token, Quorum quorum, LockRequest request, Duration splitTimeout) {
+	public static Round above(long token, Quorum quorum, LockRequest request, Duration splitTimeout,
+			Duration timeLeft) {
 		Moment now = quorum.clocks().now();
 		long time = quorum.agreedTime();
 		// if the time is unknown, the round chooses its token after the replies
 		long proposal = (time != 0) ? Math.max(time, token + request.tokens()) : 0;
-		return new Round(quorum, request, now, proposal, splitTimeout);
+		return new Round(quorum, request, now, proposal, splitTimeout,
+				Durations.min(timeLeft, Durations.divide(request.lease(), LATE_TIMEOUT_DIVISOR)));
 	}
 
 	/**
@@ -116,13 +131,12 @@ public final class Round {
 	}
 
 	/**
-	 * Record a reply. A late answer or a repair replaces it, but is no further vote.
+	 * Record a reply. A late answer or a repair replaces it.
 	 */
 	void replied(Master master, AcquireReply reply) {
-		boolean vote = this.voting && this.replies.of(master) == null;
 		boolean lateRefusal = this.replies.of(master) instanceof Unknown && reply.isRefusal();
 		this.replies.set(master, reply);
-		if (vote) {
+		if (this.voting) {
 			assess();
 		}
 		else if (lateRefusal) {
@@ -139,16 +153,31 @@ public final class Round {
 			chooseToken();
 		}
 		else if (this.replies.isLost()) {
-			decide(this.replies.lossReason());
+			loseOrAwaitLateReplies();
 		}
 		else if (this.replies.hasMajorityVoted()) {
-			Timer.Cancellable timeout = this.quorum.loop().schedule(() -> {
-				if (this.voting) {
-					decide(Verdict.SPLIT);
-				}
-			}, this.splitTimeout);
-			this.verdict.thenRun(timeout::cancel);
+			whileVotingAfter(this.splitTimeout, () -> decide(Verdict.SPLIT));
 		}
+	}
+
+	private void loseOrAwaitLateReplies() {
+		Duration left = this.replies.needsLateReplies() ? this.lateTimeout.minus(age()) : Duration.ZERO;
+		if (left.compareTo(Duration.ZERO) > 0) {
+			// no callback reports that a request is lost, so this checks regularly
+			whileVotingAfter(Durations.min(left, this.quorum.nodeTimeout()), this::assess);
+		}
+		else {
+			decide(this.replies.lossReason());
+		}
+	}
+
+	private void whileVotingAfter(Duration delay, Runnable task) {
+		Timer.Cancellable timeout = this.quorum.loop().schedule(() -> {
+			if (this.voting) {
+				task.run();
+			}
+		}, delay);
+		this.verdict.thenRun(timeout::cancel);
 	}
 
 	/**
@@ -199,6 +228,16 @@ public final class Round {
 		finally {
 			// even after an OutOfMemoryError, since a caller waits for the verdict
 			this.verdict.complete(decision);
+		}
+	}
+
+	/**
+	 * Wait for no master beyond the node timeout.
+	 */
+	public void stopAwaitingLateReplies() {
+		this.lateTimeout = Duration.ZERO;
+		if (this.voting && this.replies.isLost()) {
+			decide(this.replies.lossReason());
 		}
 	}
 

@@ -371,7 +371,7 @@ class RoundTests implements Clocks {
 		masters.get(0).millisAhead = 31_000;
 		masters.get(1).millisAhead = -31_000;
 		Quorum quorum = quorum(masters);
-		Round first = new Round(quorum, REQUEST, quorum.clocks().now(), 0, SETTINGS.retryMinDelay());
+		Round first = new Round(quorum, REQUEST, quorum.clocks().now(), 0, SETTINGS.retryMinDelay(), Duration.ZERO);
 		assertThat(this.loop.submit(first::begin)).isCompletedWithValue(Verdict.CLOCKS_DIFFER);
 		masters.forEach((master) -> assertThat(master.calls).anyMatch((call) -> call.startsWith("release")));
 		assertThat(this.loop.submit(new Inspection(quorum)::statuses).join()).map(MasterStatus::condition)
@@ -495,7 +495,7 @@ class RoundTests implements Clocks {
 	}
 
 	private Round round(Quorum quorum, LockRequest request) {
-		return new Round(quorum, request, quorum.clocks().now(), 1, SETTINGS.retryMinDelay());
+		return new Round(quorum, request, quorum.clocks().now(), 1, SETTINGS.retryMinDelay(), Duration.ZERO);
 	}
 
 	private List<Long> issuedTokens(Round won) {

@@ -1,0 +1,137 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.quorum;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+import io.github.redlock.Lease;
+import io.github.redlock.QuorumUnavailableException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests for a round that has no majority without the masters that have timed out.
+ */
+class LateRepliesTests {
+
+	private static final Duration FAST = Duration.ofNanos(10_000);
+
+	private static final Duration LEASE = Duration.ofSeconds(30);
+
+	private static final LockOptions PATIENT = new LockOptions(LEASE, Duration.ofMinutes(1));
+
+	private final PausedWorld world = new PausedWorld();
+
+	private final Fleet fleet = new Fleet(this.world, FAST, FAST, FAST);
+
+	private final QuorumLocks locks = this.fleet.start(1).get(0);
+
+	@ParameterizedTest
+	@ValueSource(ints = { 60, 300, 900 })
+	void callerAcquiresTheLockInOneRoundAsSoonAsAStallEnds(int millis) {
+		this.fleet.stallMasters(Duration.ofMillis(millis));
+		CompletableFuture<Lease> caller = acquire(PATIENT);
+		this.world.run(Duration.ofMillis(millis + 1));
+		assertThat(caller).isCompleted();
+		assertThat(caller.join().remaining()).isLessThan(LEASE.minusMillis(300 + millis));
+		assertThat(this.fleet.requests("acquire")).isEqualTo(3);
+		assertThat(this.fleet.requests("release")).isZero();
+	}
+
+	@Test
+	void roundIsRepeatedIfLessThanTwoThirdsOfTheLeaseWouldBeLeft() {
+		this.fleet.stallMasters(Duration.ofMillis(400));
+		CompletableFuture<Duration> remaining = acquire(PATIENT.withLease(Duration.ofMillis(900)))
+			.thenApply(Lease::remaining);
+		this.world.run(Duration.ofSeconds(1));
+		assertThat(remaining).isCompletedWithValueMatching((left) -> left.toMillis() > 600);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "0, 51", "20, 51", "300, 301" })
+	void callerDoesNotExceedItsWaitTimeForLateReplies(int waitMillis, int failsWithinMillis) {
+		this.fleet.stallMasters(Duration.ofMillis(900));
+		CompletableFuture<Lease> caller = acquire(PATIENT.withWaitFor(Duration.ofMillis(waitMillis)));
+		this.world.run(Duration.ofMillis(failsWithinMillis));
+		assertFindsNoQuorum(caller);
+		this.world.run(Duration.ofMillis(900));
+		assertAcquiresWithin(Duration.ofMillis(1), acquire(PATIENT));
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 0, 200 })
+	void callerBehindReportsTheMissingQuorumRatherThanABusyLock(int millisLater) {
+		this.fleet.stallMasters(Duration.ofMillis(900));
+		CompletableFuture<Lease> first = acquire(PATIENT);
+		this.world.run(Duration.ofMillis(millisLater));
+		CompletableFuture<Lease> behind = acquire(PATIENT.withWaitFor(Duration.ZERO));
+		this.world.run(Duration.ofMillis(51));
+		assertFindsNoQuorum(behind);
+		assertAcquiresWithin(Duration.ofMillis(1500), first);
+	}
+
+	@Test
+	void lostRequestIsRepeatedOnceALaterOneIsAnswered() {
+		this.fleet.quarantine(0);
+		this.fleet.dropRequests(1, true);
+		CompletableFuture<Lease> caller = acquire(PATIENT);
+		this.fleet.dropRequests(1, false);
+		assertAcquiresWithin(Duration.ofMillis(600), caller);
+	}
+
+	@Test
+	void masterThatStaysSilentDelaysTheCallerByASecondIfAnotherOneRecovers() {
+		this.fleet.dropRequests(0, true);
+		this.world.run(Duration.ofSeconds(5));
+		this.fleet.dropRequests(1, true);
+		CompletableFuture<Lease> caller = acquire(PATIENT);
+		this.fleet.dropRequests(0, false);
+		assertAcquiresWithin(Duration.ofMillis(1150), caller);
+	}
+
+	@Test
+	void roundDoesNotWaitForALateMasterOnceAMajorityHasVoted() {
+		this.fleet.start(1)
+			.get(0)
+			.acquireAsync(List.of("a"), PATIENT.withLease(Duration.ofMillis(100)).withRenew(false));
+		this.world.run(Duration.ofMillis(1));
+		this.fleet.dropRequests(0, true);
+		assertAcquiresWithin(Duration.ofMillis(160), acquire(PATIENT));
+	}
+
+	private CompletableFuture<Lease> acquire(LockOptions options) {
+		return this.locks.acquireAsync(List.of("a"), options);
+	}
+
+	private void assertAcquiresWithin(Duration time, CompletableFuture<Lease> caller) {
+		this.world.run(time);
+		assertThat(caller).isCompleted();
+	}
+
+	private static void assertFindsNoQuorum(CompletableFuture<Lease> caller) {
+		assertThat(caller).failsWithin(Duration.ZERO)
+			.withThrowableThat()
+			.withCauseInstanceOf(QuorumUnavailableException.class);
+	}
+
+}
