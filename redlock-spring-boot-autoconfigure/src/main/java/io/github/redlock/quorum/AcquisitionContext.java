@@ -56,7 +56,7 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 	static AcquisitionContext of(Quorum quorum, String instanceName, RandomGenerator random, LeaseNotifier notifier,
 			QuorumObserver observer) {
 		String process = LockRequest.processName(random.nextInt(), quorum.callTimeout());
-		return new AcquisitionContext(quorum, new CallerQueues<>(), new Tickets(quorum.clocks()),
+		return new AcquisitionContext(quorum, new CallerQueues<>(), new Tickets(quorum::agreedTime),
 				new Announcements(quorum, process), process, instanceName, random, notifier, observer);
 	}
 

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -36,6 +37,7 @@ import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.TimedReply;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.QuorumSettings;
+import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
 
 /**
@@ -73,16 +75,29 @@ final class Fleet {
 	 * @return their locks
 	 */
 	List<QuorumLocks> start(int count) {
-		List<LockNode> masters = this.servers.stream().map(PausedWorld::node).toList();
 		List<QuorumLocks> processes = new ArrayList<>();
 		for (int i = 0; i < count; i++) {
-			Quorum quorum = Quorum.of(masters, DEFAULTS, this.time,
-					new EventLoop(Runnable::run, this.time::schedule, () -> 0), QuorumObserver.NONE);
-			processes.add(new QuorumLocks(quorum, "process " + i, this.random, Runnable::run, List.of(),
-					QuorumObserver.NONE));
+			processes.add(start("process " + i, this.time));
 			this.time.run(Duration.ofSeconds(1).dividedBy(count));
 		}
 		return processes;
+	}
+
+	/**
+	 * Start a process whose wall clock is wrong.
+	 * @param ahead how far it is ahead of the others, negative if it is behind
+	 * @return its locks
+	 */
+	QuorumLocks startWithClockAhead(Duration ahead) {
+		QuorumLocks process = start("process", new OffsetClocks(this.time, TimeUnit.MICROSECONDS.convert(ahead)));
+		this.time.run(Duration.ofMillis(10));
+		return process;
+	}
+
+	private QuorumLocks start(String name, Clocks clocks) {
+		Quorum quorum = Quorum.of(this.servers.stream().map(PausedWorld::node).toList(), DEFAULTS, clocks,
+				new EventLoop(Runnable::run, this.time::schedule, () -> 0), QuorumObserver.NONE);
+		return new QuorumLocks(quorum, name, this.random, Runnable::run, List.of(), QuorumObserver.NONE);
 	}
 
 	void stallMasters(Duration length) {
@@ -105,6 +120,20 @@ final class Fleet {
 	 */
 	int requests(String method) {
 		return this.requests.getOrDefault(method, 0);
+	}
+
+	private record OffsetClocks(Clocks clocks, long microsAhead) implements Clocks {
+
+		@Override
+		public long nanoTime() {
+			return this.clocks.nanoTime();
+		}
+
+		@Override
+		public long wallMicros() {
+			return this.clocks.wallMicros() + this.microsAhead;
+		}
+
 	}
 
 	private final class Server implements InvocationHandler {

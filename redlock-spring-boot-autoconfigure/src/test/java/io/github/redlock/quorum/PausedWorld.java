@@ -159,6 +159,8 @@ final class PausedWorld implements InvocationHandler, Clocks {
 		QuorumLocks process = new QuorumLocks(quorum, masters.get(0).instanceName(), new Random(seed), Runnable::run,
 				this.listeners, QuorumObserver.NONE);
 		this.processes.put(process, quorum);
+		// an application waits for the first poll, which shows the time of the masters
+		run(Duration.ZERO);
 		return process;
 	}
 

@@ -209,10 +209,10 @@ class StormTests {
 
 	@Test
 	void distantMasterKeepsUpSoonAfterAStall() {
-		QuorumLocks locks = this.world.process();
 		Duration latency = Duration.ofMillis(30);
 		this.world.slowDownMaster(Duration.ofNanos(5_000));
 		this.world.delayMessages(latency, latency);
+		QuorumLocks locks = this.world.process();
 		lockEachMillisecond(locks, 2000);
 		this.world.delayMessages(Duration.ofMillis(300), Duration.ofMillis(300));
 		lockEachMillisecond(locks, 3);

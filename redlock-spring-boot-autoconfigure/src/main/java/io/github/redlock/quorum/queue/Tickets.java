@@ -16,36 +16,33 @@
 
 package io.github.redlock.quorum.queue;
 
-import io.github.redlock.quorum.time.Clocks;
+import java.util.function.LongSupplier;
 
 /**
- * Issues the tickets by which the masters order the processes that wait for a lock. As
- * with a logical clock, each ticket is greater than all that this process has observed.
- * Otherwise, a process whose clock is slow would overtake the others forever.
+ * Issues the tickets by which the masters order the processes that wait for a lock. They
+ * come from a hybrid logical clock: a ticket is the time on which the masters agree, but
+ * greater than all tickets that this process has observed. Otherwise, a process that
+ * underestimates this time would overtake the others forever.
  *
- * @see <a href="https://lamport.azurewebsites.net/pubs/time-clocks.pdf">Lamport, Time,
- * Clocks, and the Ordering of Events in a Distributed System</a>
+ * @see <a href="https://doi.org/10.1007/978-3-319-14472-6_2">Kulkarni et al., Logical
+ * Physical Clocks</a>
  */
 public final class Tickets {
 
-	/** Redis orders tickets as doubles, so a wrong clock must not push them to 2^53. */
-	private static final long LATEST_TIME = 1L << 52;
-
-	private final Clocks clocks;
+	private final LongSupplier time;
 
 	private long largest;
 
-	public Tickets(Clocks clocks) {
-		this.clocks = clocks;
+	/**
+	 * Create the clock.
+	 * @param time returns microseconds since the epoch, or zero if the time is unknown
+	 */
+	public Tickets(LongSupplier time) {
+		this.time = time;
 	}
 
-	/**
-	 * Issue a ticket.
-	 * @return the wall clock in microseconds, or the successor of the largest known
-	 * ticket if that is greater
-	 */
 	long next() {
-		this.largest = Math.max(this.largest + 1, Math.min(this.clocks.wallMicros(), LATEST_TIME));
+		this.largest = Math.max(this.largest + 1, this.time.getAsLong());
 		return this.largest;
 	}
 

@@ -16,7 +16,6 @@
 
 package io.github.redlock.quorum.queue;
 
-import io.github.redlock.quorum.time.Clocks;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,11 +23,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Tests for {@link Tickets} with a clock that is set by the test.
  */
-class TicketsTests implements Clocks {
+class TicketsTests {
 
 	private long micros = 1000;
 
-	private final Tickets tickets = new Tickets(this);
+	private final Tickets tickets = new Tickets(() -> this.micros);
 
 	@Test
 	void increase() {
@@ -45,23 +44,6 @@ class TicketsTests implements Clocks {
 		this.tickets.observe(5000);
 		this.tickets.observe(3000);
 		assertThat(this.tickets.next()).isEqualTo(5001);
-	}
-
-	@Test
-	void differAsDoublesIfTheClockIsMillenniaAhead() {
-		this.micros = Long.MAX_VALUE / 2;
-		double first = this.tickets.next();
-		assertThat((double) this.tickets.next()).isGreaterThan(first);
-	}
-
-	@Override
-	public long nanoTime() {
-		return 0;
-	}
-
-	@Override
-	public long wallMicros() {
-		return this.micros;
 	}
 
 }
