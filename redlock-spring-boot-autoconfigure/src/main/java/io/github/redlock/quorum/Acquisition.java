@@ -182,7 +182,7 @@ final class Acquisition implements Contender.Caller {
 		if (lost != null) {
 			return lost.holderResolved();
 		}
-		firsts.forEach((first) -> first.contender.hurry());
+		firsts.forEach((first) -> first.contender.hurryFirstRound());
 		// complete at once if one of them holds the lock
 		return CompletableFuture
 			.anyOf(firsts.stream().map((first) -> first.explained).toArray(CompletableFuture[]::new));
@@ -227,7 +227,7 @@ final class Acquisition implements Contender.Caller {
 	public void giveUp(Round lost) {
 		RedLockException failure = LockFailures.gaveUp(this.keys, lost, elapsed(), this.contender.rounds(),
 				this.quorum);
-		if (lost.verdict().join().isWithoutQuorum()) {
+		if (lost.verdict().isWithoutQuorum()) {
 			this.quorum.acquisitionLogger().failed("acquisition", String.valueOf(failure.getMessage()));
 		}
 		fail(failure);

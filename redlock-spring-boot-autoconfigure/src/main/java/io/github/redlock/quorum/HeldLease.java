@@ -146,7 +146,7 @@ final class HeldLease implements Lease {
 	}
 
 	/**
-	 * Return the time since the round began, or since the lock was passed on.
+	 * Return the time since the round was won, or since the lock was passed on.
 	 */
 	Duration age() {
 		return this.grant.start().until(this.quorum.clocks().now());

@@ -29,7 +29,6 @@ import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.master.Master.Withdrawal;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.QuorumCall;
-import io.github.redlock.quorum.round.QuorumSettings;
 import io.github.redlock.quorum.round.Round;
 import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.Moment;
@@ -54,8 +53,8 @@ final class LeaseKeeper {
 
 	private static final int RENEWALS_PER_LEASE = 3;
 
-	/** More would add to the load of masters that may still confirm the renewal. */
-	private static final int RETRIES_PER_INTERVAL = 4;
+	/** The minimum number of retries in one interval, unless replies are late. */
+	private static final int MIN_RETRIES = 4;
 
 	private final Quorum quorum;
 
@@ -67,11 +66,8 @@ final class LeaseKeeper {
 
 	private Timer.Cancellable nextRenewal = Timer.Cancellable.NONE;
 
-	/** How many renewals have begun. Only the last one schedules the next. */
-	private long renewals;
-
-	/** Whether no majority has confirmed the last renewal yet. */
-	private boolean unconfirmed;
+	/** Only the most recent renewal schedules the next one. */
+	private @Nullable QuorumCall lastRenewal;
 
 	/** The requests of the last confirmed renewal, until all masters have answered. */
 	private List<Withdrawal> lastConfirmed = List.of();
@@ -96,7 +92,7 @@ final class LeaseKeeper {
 	void begin() {
 		// otherwise, a lease on a bare majority would depend on each of its masters
 		this.round.handleRefusals(this::repair);
-		scheduleNext(restOfInterval(this.lease.grant().validSince()));
+		schedule(this::renew, restOfInterval(this.lease.grant().validSince()));
 	}
 
 	// like the validity, the interval starts with the request, however late the answer is
@@ -104,10 +100,10 @@ final class LeaseKeeper {
 		return interval().minus(asked.until(this.quorum.clocks().now()));
 	}
 
-	private void scheduleNext(Duration delay) {
+	private void schedule(Runnable renewal, Duration delay) {
+		this.nextRenewal.cancel();
 		if (!this.stopped && (this.lease.options().renew() || this.retained)) {
-			this.nextRenewal.cancel();
-			this.nextRenewal = this.quorum.loop().schedule(this::renew, delay);
+			this.nextRenewal = this.quorum.loop().schedule(renewal, delay);
 		}
 	}
 
@@ -116,22 +112,49 @@ final class LeaseKeeper {
 	 * @return a future of whether a majority confirmed; the validity is extended by then
 	 */
 	CompletableFuture<Boolean> renew() {
-		this.nextRenewal.cancel();
-		this.unconfirmed = true;
-		long number = ++this.renewals;
-		return Futures.done().thenCompose((begun) -> askMasters(number)).whenComplete((renewed, failure) -> {
-			if (number == this.renewals && this.unconfirmed) {
-				scheduleNext(retryDelay());
+		Moment asked = this.quorum.clocks().now();
+		schedule(() -> retry(asked), retryDelay());
+		LockRequest request = this.round.request().withLease(leaseToRequest());
+		Duration validity = this.quorum.settings().validityOf(request.lease());
+		if (this.stopped || validity.compareTo(Duration.ZERO) <= 0) {
+			return CompletableFuture.completedFuture(false);
+		}
+		this.round.markRenewed();
+		QuorumCall call = extend(request);
+		this.lastRenewal = call;
+		// late answers count, too: the validity starts with the request
+		call.agreed().thenRun(() -> {
+			this.lease.extendValidity(asked, validity);
+			call.handleRefusals(this::repair);
+			if (call == this.lastRenewal) {
+				schedule(this::renew, restOfInterval(asked));
 			}
 		});
+		return call.decided().thenApply((decided) -> renewalDecided(call, request.lease()));
 	}
 
-	// the lease may end well before the interval; after that, only atLeast keeps the lock
+	// as in a round, a retry would only add to the load of masters that are late
+	private void retry(Moment asked) {
+		// wait for at most half of the validity that was left at the request
+		Duration longest = this.retained ? interval() : Durations.min(interval(), this.lease.remaining());
+		QuorumCall call = this.lastRenewal;
+		boolean recent = asked.until(this.quorum.clocks().now()).compareTo(longest) < 0;
+		if (call != null && (!call.decided().isDone() || (recent && call.needsLateReplies()))) {
+			schedule(() -> retry(asked), retryDelay());
+		}
+		else {
+			renew();
+		}
+	}
+
 	private Duration retryDelay() {
-		Duration longest = Durations.divide(interval(), RETRIES_PER_INTERVAL);
+		Duration longest = Durations.divide(interval(), MIN_RETRIES);
 		Duration left = this.lease.remainingEvenIfClosed();
-		Duration beforeExpiry = Durations.max(Durations.divide(left, 2), this.quorum.settings().retryMinDelay());
-		return left.isNegative() ? longest : Durations.min(longest, beforeExpiry);
+		// the lease may end well before the interval does
+		Duration soon = Durations.min(Durations.max(Durations.divide(left, 2), this.quorum.settings().retryMinDelay()),
+				this.quorum.settings().retryMaxDelay());
+		// a lock that outlasts its validity has a long atLeast, and is in no hurry
+		return left.isNegative() ? longest : Durations.min(soon, longest);
 	}
 
 	// each request for a retained lock covers the rest of atLeast, so that few suffice
@@ -140,28 +163,7 @@ final class LeaseKeeper {
 				RENEWALS_PER_LEASE);
 	}
 
-	private CompletableFuture<Boolean> askMasters(long number) {
-		Moment asked = this.quorum.clocks().now();
-		LockRequest request = this.round.request().withLease(leaseToRequest());
-		Duration validity = this.quorum.settings().validityOf(request.lease());
-		if (this.stopped || validity.compareTo(Duration.ZERO) <= 0) {
-			return CompletableFuture.completedFuture(false);
-		}
-		this.round.markRenewed();
-		QuorumCall call = extend(request);
-		// late answers count, too: the validity starts with the request
-		call.agreed().thenRun(() -> {
-			this.lease.extendValidity(asked, validity);
-			call.handleRefusals(this::repair);
-			if (number == this.renewals) {
-				this.unconfirmed = false;
-				scheduleNext(restOfInterval(asked));
-			}
-		});
-		return call.decided().thenApply((decided) -> renewalDecided(call, request.lease()));
-	}
-
-	// late refusals never end the lease: their masters may have been repaired since
+	// later refusals never end the lease: their masters may have been repaired since
 	private boolean renewalDecided(QuorumCall call, Duration requested) {
 		this.lease.recordRenewal(call.isAgreed());
 		if (call.isAgreed()) {
@@ -230,7 +232,7 @@ final class LeaseKeeper {
 			this.quorum.renewalLogger()
 				.failed("renewal", "The lock on " + this.lease.keys() + " was not renewed in time: it expires in "
 						+ left.toMillis() + " ms");
-			if (!this.unconfirmed) {
+			if (this.lastRenewal == null || this.lastRenewal.isAgreed()) {
 				renew();
 			}
 		}
@@ -343,7 +345,7 @@ final class LeaseKeeper {
 			}, minimum);
 			this.retained = true;
 			if (!this.lease.options().renew()) {
-				scheduleNext(Duration.ZERO);
+				schedule(this::renew, Duration.ZERO);
 			}
 		}
 		finally {

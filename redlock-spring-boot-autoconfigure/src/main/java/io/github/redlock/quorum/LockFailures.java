@@ -55,8 +55,7 @@ final class LockFailures {
 	 */
 	static RedLockException gaveUp(List<String> keys, Round lost, Duration waited, int rounds, Quorum quorum) {
 		String tried = "after " + waited.toMillis() + " ms and " + rounds + ((rounds == 1) ? " round" : " rounds");
-		return lost.verdict().join().isContended() ? busyElsewhere(keys, lost, tried)
-				: unavailable(keys, lost, tried, quorum);
+		return lost.verdict().isContended() ? busyElsewhere(keys, lost, tried) : unavailable(keys, lost, tried, quorum);
 	}
 
 	private static LockBusyException busyElsewhere(List<String> keys, Round lost, String tried) {
@@ -73,7 +72,7 @@ final class LockFailures {
 
 	private static QuorumUnavailableException unavailable(List<String> keys, Round lost, String tried, Quorum quorum) {
 		String required = quorum.majority() + " of " + quorum.size();
-		String reason = switch (lost.verdict().join()) {
+		String reason = switch (lost.verdict()) {
 			case TOO_LATE -> "The lock on " + KeyLists.abbreviate(keys) + " was granted too late: the lease of "
 					+ lost.request().lease() + " had almost expired";
 			case UNCONFIRMED -> "The fencing token for the lock on " + KeyLists.abbreviate(keys)

@@ -86,6 +86,9 @@
  * <dt>suspended master
  * <dd>One that has not answered several requests in a row, or has fallen far behind. It
  * takes no part in rounds or renewals until it has caught up.
+ * <dt>overdue round
+ * <dd>One that has no majority of votes without the masters that have timed out. It waits
+ * for their late replies, as long as its caller can.
  * <dt>foreign holder
  * <dd>A client that holds a lock without queueing on the masters, such as Redisson.
  * <dt>ticket

@@ -91,7 +91,7 @@ class ErraticMasterTests {
 	}
 
 	@Test
-	void leaseThatOnlyLateConfirmationsKeepIsRetriedOnlyIfRenewalsAreRejected() {
+	void leaseThatOnlyLateConfirmationsKeepIsRetriedOftenOnlyIfRenewalsAreRejected() {
 		this.world.crashFastMaster();
 		Lease lease = this.world.process().acquireAsync(List.of("a"), ONCE).join();
 		this.world.delayConfirmationOfRenewals(Duration.ofMillis(80));
@@ -103,8 +103,8 @@ class ErraticMasterTests {
 		this.world.loseRenewals(true);
 		this.world.run(PausedWorld.LEASE.dividedBy(3));
 		before = this.world.renewals();
-		this.world.run(PausedWorld.LEASE.dividedBy(4));
-		assertThat(this.world.renewals() - before).as("to two masters, every twelfth of the lease").isEqualTo(6);
+		this.world.run(Duration.ofSeconds(1));
+		assertThat(this.world.renewals() - before).as("to two masters, every 100 ms").isEqualTo(20);
 	}
 
 	@ParameterizedTest

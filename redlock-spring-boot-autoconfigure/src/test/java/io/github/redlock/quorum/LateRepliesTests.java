@@ -19,6 +19,7 @@ package io.github.redlock.quorum;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 import io.github.redlock.Lease;
 import io.github.redlock.QuorumUnavailableException;
@@ -75,6 +76,7 @@ class LateRepliesTests {
 		this.world.run(Duration.ofMillis(failsWithinMillis));
 		assertFindsNoQuorum(caller);
 		this.world.run(Duration.ofMillis(900));
+		assertThat(this.fleet.requests("release")).as("one for each master").isEqualTo(3);
 		assertAcquiresWithin(Duration.ofMillis(1), acquire(PATIENT));
 	}
 
@@ -88,6 +90,47 @@ class LateRepliesTests {
 		this.world.run(Duration.ofMillis(51));
 		assertFindsNoQuorum(behind);
 		assertAcquiresWithin(Duration.ofMillis(1500), first);
+	}
+
+	@Test
+	void callerForSeveralKeysReportsTheMissingQuorumToo() {
+		this.fleet.stallMasters(Duration.ofMillis(900));
+		acquire(PATIENT);
+		this.locks.acquireAsync(List.of("a", "b"), PATIENT);
+		CompletableFuture<Lease> behind = this.locks.acquireAsync(List.of("a", "b"),
+				PATIENT.withWaitFor(Duration.ofMillis(300)));
+		this.world.run(Duration.ofMillis(301));
+		assertFindsNoQuorum(behind);
+	}
+
+	@Test
+	void callerBehindDoesNotReportTheHolderOfAnEarlierRound() {
+		this.fleet.start(1).get(0).acquireAsync(List.of("a"), PATIENT);
+		this.world.run(Duration.ofMillis(10));
+		acquire(PATIENT);
+		this.world.run(Duration.ofMillis(900));
+		this.fleet.stallMasters(Duration.ofMillis(900));
+		this.world.run(Duration.ofMillis(500));
+		assertFindsNoQuorum(acquire(PATIENT.withWaitFor(Duration.ZERO)));
+	}
+
+	@Test
+	void overdueRoundsDoNotKeepOthersFromBeginning() {
+		IntStream.range(0, 3).forEach((master) -> this.fleet.dropRequests(master, true));
+		IntStream.range(0, 16).forEach((i) -> this.locks.acquireAsync(List.of("key:" + i), PATIENT));
+		IntStream.range(0, 3).forEach((master) -> this.fleet.dropRequests(master, false));
+		assertAcquiresWithin(Duration.ofMillis(55), acquire(PATIENT));
+	}
+
+	@Test
+	void waitForLateRepliesDoesNotShortenTheMinimumHoldTime() {
+		QuorumLocks other = this.fleet.start(1).get(0);
+		this.fleet.stallMasters(Duration.ofMillis(900));
+		acquire(PATIENT.withAtLeast(Duration.ofMillis(800))).thenAccept(Lease::closeAsync);
+		CompletableFuture<Lease> next = other.acquireAsync(List.of("a"), PATIENT);
+		this.world.run(Duration.ofMillis(1700));
+		assertThat(next).isNotDone();
+		assertAcquiresWithin(Duration.ofMillis(5), next);
 	}
 
 	@Test

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.Lease;
-import io.github.redlock.QuorumUnavailableException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -98,6 +97,38 @@ class RetryStormTests {
 		}
 		assertServedWithin(Duration.ofSeconds(5), lockOnce(processes));
 		assertThat(held).allSatisfy((lease) -> assertThat(lease).isCompletedWithValueMatching(Lease::isValid));
+	}
+
+	// without the stall, the renewals and polls take four fifths of the master's time
+	@Test
+	void renewalsDoNotKeepABusyMasterOverloadedAfterAStall() {
+		Fleet fleet = new Fleet(this.world, Duration.ofNanos(450_000));
+		List<QuorumLocks> processes = fleet.start(100);
+		List<CompletableFuture<Lease>> held = new ArrayList<>();
+		for (int i = 0; i < 800; i++) {
+			held.add(processes.get(i % processes.size())
+				.acquireAsync(List.of("held:" + i), PATIENT.withLease(Duration.ofMillis(1500))));
+			this.world.run(Duration.ofNanos(2_500_000));
+		}
+		fleet.stallMasters(Duration.ofMillis(300));
+		this.world.run(Duration.ofSeconds(5));
+		assertThat(held).allSatisfy((lease) -> assertThat(lease).isCompletedWithValueMatching(Lease::isValid));
+	}
+
+	@Test
+	void longLeaseIsRenewedInAShortGapBetweenTwoOutages() {
+		Fleet fleet = new Fleet(this.world, FAST);
+		CompletableFuture<Lease> lease = fleet.start(1)
+			.get(0)
+			.acquireAsync(KEYS, PATIENT.withLease(Duration.ofSeconds(30)));
+		this.world.run(Duration.ofMillis(9900));
+		fleet.dropRequests(0, true);
+		this.world.run(Duration.ofMillis(200));
+		fleet.dropRequests(0, false);
+		this.world.run(Duration.ofMillis(1100));
+		fleet.dropRequests(0, true);
+		this.world.run(Duration.ofSeconds(25));
+		assertThat(lease).isCompletedWithValueMatching(Lease::isValid);
 	}
 
 	@ParameterizedTest

@@ -304,7 +304,7 @@ public final class Master implements MasterChannel.Listener {
 	}
 
 	/**
-	 * Return whether requests that have timed out may still be answered. They are lost
+	 * Return whether any request that has timed out may still be answered. It is lost
 	 * once a later one is answered, or this master has been silent for a second.
 	 */
 	public boolean mayStillAnswer() {

@@ -82,21 +82,18 @@ public final class Contender {
 	/**
 	 * Join the queues of the masters at the end of a batch, and wait for the next turn.
 	 * @param release completes when the release is confirmed or has failed; only
-	 * {@link #hurry()} waits for it
+	 * {@link #hurryFirstRound()} waits for it
 	 */
 	public void rejoinQueues(CompletableFuture<?> release) {
 		this.retries.rejoinQueues(release, newRequest(1), this.caller.timeLeft());
 	}
 
 	/**
-	 * Learn soon why the lock cannot be acquired, because another caller has to report
-	 * that. This cuts short the wait after {@link #rejoinQueues}, or for late replies.
+	 * Cut short the wait that {@link #rejoinQueues} has begun, to learn who holds the
+	 * lock.
 	 */
-	public void hurry() {
+	public void hurryFirstRound() {
 		this.retries.hurryFirstRound();
-		if (this.round != null) {
-			this.round.stopAwaitingLateReplies();
-		}
 	}
 
 	// the limiter orders by time: a poll counts from now, or old waiters starve new ones
@@ -123,23 +120,36 @@ public final class Contender {
 	}
 
 	private static boolean showsHolderOrFault(Round lost) {
-		return lost.isProbablyTaken() || !lost.verdict().join().isContended();
+		return lost.isProbablyTaken() || !lost.verdict().isContended();
 	}
 
+	/**
+	 * Begin a round. Only this caller waits for late replies: for the limiter and for the
+	 * callers behind it, an overdue round has found no quorum.
+	 * @return a future that frees the place in the limiter
+	 */
 	private CompletionStage<Verdict> beginRound() {
 		// the task that fails it may be waiting behind those of thousands of callers
 		if (this.caller.isCancelled()) {
 			return CompletableFuture.completedStage(Verdict.ABANDONED);
 		}
+		CompletableFuture<Verdict> ended = new CompletableFuture<>();
 		this.caller.runOrFail(() -> {
 			this.retries.roundBegins();
 			Round next = newRound();
 			this.round = next;
-			next.begin().thenAccept((verdict) -> this.caller.runOrFail(() -> roundDecided(next, verdict)));
+			next.overdue().thenRun(() -> {
+				ended.complete(Verdict.NO_QUORUM);
+				this.caller.roundLost(next, true);
+			});
+			next.begin().thenAccept((verdict) -> {
+				// first, so that the next round can share a message with what follows
+				ended.complete(verdict);
+				this.caller.runOrFail(() -> roundDecided(next));
+			});
 		});
 		// if the step has thrown, the caller has failed
-		return (this.round != null && !this.caller.isDoneWaiting()) ? this.round.verdict()
-				: CompletableFuture.completedStage(Verdict.ABANDONED);
+		return this.caller.isDoneWaiting() ? CompletableFuture.completedStage(Verdict.ABANDONED) : ended;
 	}
 
 	private Round newRound() {
@@ -161,15 +171,15 @@ public final class Contender {
 		return Durations.max(this.caller.timeLeft(), this.quorum.callTimeout());
 	}
 
-	private void roundDecided(Round decided, Verdict verdict) {
+	private void roundDecided(Round decided) {
 		this.tickets.observe(decided.replies().lastTicket());
 		if (this.caller.isDoneWaiting()) {
 			return;
 		}
-		if (verdict == Verdict.WON) {
+		if (decided.verdict() == Verdict.WON) {
 			this.quorum.acquisitionLogger().succeeded();
 			this.quorum.renewalLogger().succeeded();
-			this.caller.succeed(Grant.first(decided));
+			this.caller.succeed(Grant.first(decided, this.quorum.clocks().now()));
 			return;
 		}
 		Duration timeLeft = this.caller.timeLeft();
@@ -178,7 +188,7 @@ public final class Contender {
 		if (hasTimeLeft) {
 			this.retries.retry(decided, timeLeft);
 		}
-		else if (verdict == Verdict.BUSY) {
+		else if (decided.verdict() == Verdict.BUSY) {
 			// a missing reply may confirm the holder, which makes extra rounds pointless
 			decided.holderResolved().thenRun(() -> this.caller.runOrFail(() -> extraRoundOrGiveUp(decided)));
 		}
@@ -217,10 +227,15 @@ public final class Contender {
 		if (successor != null && this.caller.keys().size() == 1) {
 			successor.ticket = this.ticket;
 		}
-		else if (this.ticket != 0) {
+		else if (mayBeQueued()) {
 			LockRequest request = newRequest(1);
 			this.quorum.masters().forEach((master) -> master.leaveQueues(request));
 		}
+	}
+
+	// a round without a quorum has left the queues with its release
+	private boolean mayBeQueued() {
+		return this.ticket != 0 && (this.round == null || this.round.verdict() != Verdict.NO_QUORUM);
 	}
 
 	public @Nullable Round lastRound() {
@@ -257,7 +272,7 @@ public final class Contender {
 		/** Run a step, and fail if it throws, since no further step would follow. */
 		void runOrFail(Runnable step);
 
-		/** Record a lost round, and whether any wait time is left after it. */
+		/** Record a round that is lost or overdue, and whether any wait time is left. */
 		void roundLost(Round lost, boolean hasTimeLeft);
 
 		void succeed(Grant grant);

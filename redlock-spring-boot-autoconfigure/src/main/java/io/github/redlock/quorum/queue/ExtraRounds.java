@@ -69,7 +69,7 @@ final class ExtraRounds {
 		Replies replies = lost.replies();
 		this.losses++;
 		this.longestReservation = Math.max(this.longestReservation, replies.longestReservation().toNanos());
-		boolean queuesMayDecide = lost.verdict().join().isContended()
+		boolean queuesMayDecide = lost.verdict().isContended()
 				&& now - this.start < RESERVATIONS_FOR_EVICTIONS * this.longestReservation;
 		if (replies.isReservedForBlockedProcess()) {
 			// if that process does not wait either, it leaves within one call
@@ -85,7 +85,7 @@ final class ExtraRounds {
 	 * grants, so the caller would otherwise wait for that winner's release.
 	 */
 	Duration longestPauseAfter(Round lost) {
-		boolean anotherMayWin = lost.verdict().join().isContended() && !lost.replies().isReservedForBlockedProcess();
+		boolean anotherMayWin = lost.verdict().isContended() && !lost.replies().isReservedForBlockedProcess();
 		Duration growing = FIRST_PAUSE.plusNanos(this.quorum.clocks().nanoTime() - this.start);
 		return anotherMayWin ? Durations.min(growing, this.quorum.callTimeout()) : this.quorum.callTimeout();
 	}

@@ -197,7 +197,7 @@ final class RetrySchedule {
 	 * @param longest the maximum wait before it
 	 */
 	void retry(Round lost, Duration longest) {
-		Verdict verdict = lost.verdict().join();
+		Verdict verdict = lost.verdict();
 		Replies replies = lost.replies();
 		this.splits = (verdict == Verdict.SPLIT) ? this.splits + 1 : 0;
 		if (verdict.isContended()) {

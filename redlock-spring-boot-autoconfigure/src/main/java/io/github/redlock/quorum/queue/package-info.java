@@ -63,8 +63,9 @@
  * caller for the same key. A caller that times out behind another one reports the last
  * lost round of that one, and waits for up to one call timeout for its replies.
  * <li>A caller whose wait time has elapsed gets <b>extra rounds</b> unless a majority
- * names the same holder. Their limit suffices to resolve a split vote, and to evict
- * crashed processes. Otherwise, all contenders could fail on a free lock.
+ * names the same holder, or there is no quorum. Their limit suffices to resolve a split
+ * vote, and to evict crashed processes. Otherwise, all contenders could fail on a free
+ * lock.
  * <li>A <b>foreign holder</b>, such as Redisson, ignores the queue. A caller that waits
  * for one listens to the releases of its first 16 keys. Its process then pauses after
  * each batch.

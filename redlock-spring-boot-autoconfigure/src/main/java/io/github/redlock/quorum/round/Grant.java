@@ -27,7 +27,7 @@ import io.github.redlock.quorum.time.Moment;
  *
  * @param round the round that holds the lock on the masters; consecutive leases may share
  * it
- * @param start when the lease begins
+ * @param start when the caller acquired the lock
  * @param token the fencing token
  * @param validSince when the lease was last acquired or renewed
  * @param validity for how long from then the holder may trust the lease
@@ -46,8 +46,8 @@ public record Grant(Round round, Moment start, long token, Moment validSince, Du
 	/** How long the callers of one process may pass on a lock. */
 	private static final Duration MAX_BATCH_DURATION = Duration.ofMillis(100);
 
-	public static Grant first(Round won) {
-		return new Grant(won, won.start(), won.lastToken() - won.request().tokens() + 1, won.start(), won.validity());
+	public static Grant first(Round won, Moment now) {
+		return new Grant(won, now, won.lastToken() - won.request().tokens() + 1, won.start(), won.validity());
 	}
 
 	public Grant withValidity(Moment since, Duration length) {

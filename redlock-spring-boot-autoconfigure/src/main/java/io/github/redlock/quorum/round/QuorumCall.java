@@ -105,6 +105,18 @@ public final class QuorumCall {
 		return yes() >= this.quorum.majority();
 	}
 
+	/**
+	 * Return whether no majority has agreed, but late replies may still complete one.
+	 */
+	public boolean needsLateReplies() {
+		long possible = this.quorum.masters()
+			.stream()
+			.filter((master) -> this.yes.get(master.index())
+					|| (!this.no.get(master.index()) && master.mayStillAnswer()))
+			.count();
+		return !isAgreed() && possible >= this.quorum.majority();
+	}
+
 	public boolean hasMajorityAnswered() {
 		return yes() + this.no.cardinality() >= this.quorum.majority();
 	}

@@ -25,8 +25,9 @@ import io.github.redlock.quorum.time.Durations;
  *
  * @param nodeTimeout how long to wait for the answer of a master
  * @param retryMinDelay the initial upper bound of the random back-off between rounds, and
- * the shortest pause before a split vote, a renewal or a repair is retried
- * @param retryMaxDelay the highest such bound, of which at most a second applies
+ * the pause after a first split vote, and before a repair is first retried
+ * @param retryMaxDelay the highest such bound, and the longest pause before a renewal is
+ * retried; between rounds, a second at most
  * @param maxLease the maximum lease that callers may request
  * @since 0.1.0
  */

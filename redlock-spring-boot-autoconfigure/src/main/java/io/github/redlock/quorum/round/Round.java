@@ -64,9 +64,13 @@ public final class Round {
 
 	private final Duration splitTimeout;
 
+	private final Duration lateTimeout;
+
 	private final Replies replies;
 
 	private final CompletableFuture<Verdict> verdict = new CompletableFuture<>();
+
+	private final CompletableFuture<@Nullable Void> overdue = new CompletableFuture<>();
 
 	private final CompletableFuture<@Nullable Void> allReplies = new CompletableFuture<>();
 
@@ -75,8 +79,6 @@ public final class Round {
 
 	private Consumer<Master> onLateRefusal = (master) -> {
 	};
-
-	private Duration lateTimeout;
 
 	/** Whether further replies can change the verdict. */
 	private boolean voting = true;
@@ -116,8 +118,8 @@ public final class Round {
 		long time = quorum.agreedTime();
 		// if the time is unknown, the round chooses its token after the replies
 		long proposal = (time != 0) ? Math.max(time, token + request.tokens()) : 0;
-		return new Round(quorum, request, now, proposal, splitTimeout,
-				Durations.min(timeLeft, Durations.divide(request.lease(), LATE_TIMEOUT_DIVISOR)));
+		Duration longest = Durations.divide(quorum.settings().validityOf(request.lease()), LATE_TIMEOUT_DIVISOR);
+		return new Round(quorum, request, now, proposal, splitTimeout, Durations.min(timeLeft, longest));
 	}
 
 	/**
@@ -165,6 +167,7 @@ public final class Round {
 		if (left.compareTo(Duration.ZERO) > 0) {
 			// no callback reports that a request is lost, so this checks regularly
 			whileVotingAfter(Durations.min(left, this.quorum.nodeTimeout()), this::assess);
+			this.overdue.complete(null);
 		}
 		else {
 			decide(this.replies.lossReason());
@@ -221,23 +224,13 @@ public final class Round {
 		this.voting = false;
 		try {
 			if (!this.verdict.isDone() && decision != Verdict.WON) {
-				// a process keeps its place only if a majority has voted in time
+				// a process keeps its place only if a majority has voted
 				release(decision.isContended() || decision == Verdict.UNCONFIRMED);
 			}
 		}
 		finally {
 			// even after an OutOfMemoryError, since a caller waits for the verdict
 			this.verdict.complete(decision);
-		}
-	}
-
-	/**
-	 * Wait for no master beyond the node timeout.
-	 */
-	public void stopAwaitingLateReplies() {
-		this.lateTimeout = Duration.ZERO;
-		if (this.voting && this.replies.isLost()) {
-			decide(this.replies.lossReason());
 		}
 	}
 
@@ -307,14 +300,14 @@ public final class Round {
 	 * has not reached, although it has had its turn.
 	 */
 	boolean wasWonAfterQueueing() {
-		return this.verdict.getNow(null) == Verdict.WON && this.replies.lastTicket() != 0;
+		return verdict() == Verdict.WON && this.replies.lastTicket() != 0;
 	}
 
 	/**
 	 * Return whether the reason why this round was lost applies to a request for keys.
 	 */
 	public boolean lossAppliesTo(Set<String> keys) {
-		Verdict reason = this.verdict.join();
+		Verdict reason = verdict();
 		return reason.isWithoutQuorum() || (reason.isContended() && keys.containsAll(this.request.keys()));
 	}
 
@@ -324,7 +317,7 @@ public final class Round {
 	 * majority names its holder.
 	 */
 	public boolean mayBeFreeSoon() {
-		return switch (this.verdict.join()) {
+		return switch (verdict()) {
 			case MASTERS_UNSETTLED, CLOCKS_DIFFER -> true;
 			case BUSY, RESERVED, SPLIT -> !this.replies.isHeldOnMajority();
 			default -> false;
@@ -336,7 +329,7 @@ public final class Round {
 	 * the queue and waits for further keys.
 	 */
 	public boolean isProbablyTaken() {
-		return this.verdict.join() == Verdict.BUSY || this.replies.isHeldOnMajority()
+		return verdict() == Verdict.BUSY || this.replies.isHeldOnMajority()
 				|| this.replies.isReservedForBlockedProcess();
 	}
 
@@ -344,8 +337,7 @@ public final class Round {
 	 * Return the holder to which this round was lost, if a majority names it.
 	 */
 	public @Nullable Busy holder() {
-		return (this.verdict.join().isContended() && this.replies.isHeldOnMajority()) ? this.replies.mostNamedHolder()
-				: null;
+		return (verdict().isContended() && this.replies.isHeldOnMajority()) ? this.replies.mostNamedHolder() : null;
 	}
 
 	/**
@@ -353,15 +345,22 @@ public final class Round {
 	 * lock may be held, but no majority names the holder yet, that takes all replies.
 	 */
 	public CompletableFuture<?> holderResolved() {
-		boolean mayBeHeld = this.verdict.join() == Verdict.BUSY || this.verdict.join() == Verdict.SPLIT;
+		boolean mayBeHeld = verdict() == Verdict.BUSY || verdict() == Verdict.SPLIT;
 		return (mayBeHeld && holder() == null) ? this.allReplies : Futures.done();
 	}
 
 	/**
-	 * Return the future that {@link #begin()} returns.
+	 * Return a future that completes if this round begins to wait for late replies.
 	 */
-	public CompletableFuture<Verdict> verdict() {
-		return this.verdict;
+	public CompletableFuture<?> overdue() {
+		return this.overdue;
+	}
+
+	/**
+	 * Return the verdict, which is {@link Verdict#NO_QUORUM} until there is one.
+	 */
+	public Verdict verdict() {
+		return this.verdict.getNow(Verdict.NO_QUORUM);
 	}
 
 	public Replies replies() {

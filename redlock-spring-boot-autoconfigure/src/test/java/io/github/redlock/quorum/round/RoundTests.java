@@ -500,7 +500,7 @@ class RoundTests implements Clocks {
 
 	private List<Long> issuedTokens(Round won) {
 		return Stream
-			.iterate(Grant.first(won), Objects::nonNull,
+			.iterate(Grant.first(won, won.start()), Objects::nonNull,
 					(grant) -> grant.next(REQUEST.lease(), Duration.ZERO, this.quorum.clocks().now()).orElse(null))
 			.map(Grant::token)
 			.toList();
