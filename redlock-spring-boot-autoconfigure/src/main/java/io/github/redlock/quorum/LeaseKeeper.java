@@ -66,7 +66,7 @@ final class LeaseKeeper {
 
 	private Timer.Cancellable nextRenewal = Timer.Cancellable.NONE;
 
-	/** Only the most recent renewal schedules the next one. */
+	/** The most recent renewal, until it is confirmed. No other schedules the next. */
 	private @Nullable QuorumCall lastRenewal;
 
 	/** The requests of the last confirmed renewal, until all masters have answered. */
@@ -127,6 +127,7 @@ final class LeaseKeeper {
 			this.lease.extendValidity(asked, validity);
 			call.handleRefusals(this::repair);
 			if (call == this.lastRenewal) {
+				this.lastRenewal = null;
 				schedule(this::renew, restOfInterval(asked));
 			}
 		});
@@ -139,7 +140,7 @@ final class LeaseKeeper {
 		Duration longest = this.retained ? interval() : Durations.min(interval(), this.lease.remaining());
 		QuorumCall call = this.lastRenewal;
 		boolean recent = asked.until(this.quorum.clocks().now()).compareTo(longest) < 0;
-		if (call != null && (!call.decided().isDone() || (recent && call.needsLateReplies()))) {
+		if (call != null && (!call.decided().isDone() || (recent && call.mayStillAgree()))) {
 			schedule(() -> retry(asked), retryDelay());
 		}
 		else {
@@ -232,7 +233,7 @@ final class LeaseKeeper {
 			this.quorum.renewalLogger()
 				.failed("renewal", "The lock on " + this.lease.keys() + " was not renewed in time: it expires in "
 						+ left.toMillis() + " ms");
-			if (this.lastRenewal == null || this.lastRenewal.isAgreed()) {
+			if (this.lastRenewal == null) {
 				renew();
 			}
 		}

@@ -106,15 +106,15 @@ public final class QuorumCall {
 	}
 
 	/**
-	 * Return whether no majority has agreed, but late replies may still complete one.
+	 * Return whether a majority may agree if late replies still arrive.
 	 */
-	public boolean needsLateReplies() {
+	public boolean mayStillAgree() {
 		long possible = this.quorum.masters()
 			.stream()
 			.filter((master) -> this.yes.get(master.index())
 					|| (!this.no.get(master.index()) && master.mayStillAnswer()))
 			.count();
-		return !isAgreed() && possible >= this.quorum.majority();
+		return possible >= this.quorum.majority();
 	}
 
 	public boolean hasMajorityAnswered() {
