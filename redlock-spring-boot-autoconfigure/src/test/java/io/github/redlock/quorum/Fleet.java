@@ -49,8 +49,6 @@ final class Fleet {
 	private static final QuorumSettings DEFAULTS = new QuorumSettings(Duration.ofMillis(50), Duration.ofMillis(20),
 			Duration.ofMillis(500), Duration.ofMinutes(1));
 
-	private static final Duration LATENCY = Duration.ofNanos(200_000);
-
 	private final PausedWorld time;
 
 	private final Random random = new Random(1);
@@ -58,6 +56,9 @@ final class Fleet {
 	private final List<Server> servers;
 
 	private final Map<String, Integer> requests = new HashMap<>();
+
+	/** In each direction. */
+	private Duration latency = Duration.ofNanos(200_000);
 
 	/**
 	 * Create the masters.
@@ -95,9 +96,17 @@ final class Fleet {
 	}
 
 	private QuorumLocks start(String name, Clocks clocks) {
-		Quorum quorum = Quorum.of(this.servers.stream().map(PausedWorld::node).toList(), DEFAULTS, clocks,
-				new EventLoop(Runnable::run, this.time::schedule, () -> 0), QuorumObserver.NONE);
+		return start(name, clocks, new EventLoop(Runnable::run, this.time::schedule, () -> 0));
+	}
+
+	QuorumLocks start(String name, Clocks clocks, EventLoop loop) {
+		Quorum quorum = Quorum.of(this.servers.stream().map(PausedWorld::node).toList(), DEFAULTS, clocks, loop,
+				QuorumObserver.NONE);
 		return new QuorumLocks(quorum, name, this.random, Runnable::run, List.of(), QuorumObserver.NONE);
+	}
+
+	void raiseLatencyTo(Duration latency) {
+		this.latency = latency;
 	}
 
 	void stallMasters(Duration length) {
@@ -107,6 +116,10 @@ final class Fleet {
 
 	void quarantine(int master) {
 		this.servers.get(master).inQuarantine = true;
+	}
+
+	void dropAllRequests(boolean dropped) {
+		this.servers.forEach((server) -> server.dropsRequests = dropped);
 	}
 
 	void dropRequests(int master, boolean dropped) {
@@ -204,12 +217,12 @@ final class Fleet {
 				return new CompletableFuture<>();
 			}
 			PausedWorld time = Fleet.this.time;
-			long arrival = time.nanoTime() + LATENCY.toNanos();
+			long arrival = time.nanoTime() + Fleet.this.latency.toNanos();
 			this.busyUntil = Math.max(this.busyUntil, arrival) + Fleet.this.random.nextLong(2 * meanTime.toNanos());
 			CompletableFuture<Object> answer = new CompletableFuture<>();
 			time.schedule(() -> {
 				Object reply = request.get();
-				time.schedule(() -> answer.complete(reply), LATENCY);
+				time.schedule(() -> answer.complete(reply), Fleet.this.latency);
 			}, Duration.ofNanos(this.busyUntil - time.nanoTime()));
 			return answer;
 		}
@@ -217,7 +230,7 @@ final class Fleet {
 		private void publish(String key, String process, int ahead) {
 			ObjIntConsumer<String> subscriber = this.subscribers.get(process);
 			if (subscriber != null) {
-				Fleet.this.time.schedule(() -> subscriber.accept(key, ahead), LATENCY);
+				Fleet.this.time.schedule(() -> subscriber.accept(key, ahead), Fleet.this.latency);
 			}
 		}
 

@@ -116,9 +116,9 @@ class LateRepliesTests {
 
 	@Test
 	void overdueRoundsDoNotKeepOthersFromBeginning() {
-		IntStream.range(0, 3).forEach((master) -> this.fleet.dropRequests(master, true));
+		this.fleet.dropAllRequests(true);
 		IntStream.range(0, 16).forEach((i) -> this.locks.acquireAsync(List.of("key:" + i), PATIENT));
-		IntStream.range(0, 3).forEach((master) -> this.fleet.dropRequests(master, false));
+		this.fleet.dropAllRequests(false);
 		assertAcquiresWithin(Duration.ofMillis(55), acquire(PATIENT));
 	}
 
@@ -143,6 +143,30 @@ class LateRepliesTests {
 	}
 
 	@Test
+	void lostRequestIsRepeatedEvenIfOthersAreAlwaysOverdue() {
+		keepRequestsOverdue();
+		this.fleet.dropAllRequests(true);
+		CompletableFuture<Lease> caller = acquire(PATIENT);
+		this.fleet.dropAllRequests(false);
+		assertThat(this.fleet.requests("acquire")).as("one for each master").isEqualTo(3);
+		assertAcquiresWithin(Duration.ofMillis(600), caller);
+	}
+
+	@Test
+	void lostRenewalIsRepeatedEvenIfOtherRequestsAreAlwaysOverdue() {
+		Duration interval = LEASE.dividedBy(3);
+		keepRequestsOverdue();
+		CompletableFuture<Lease> holder = acquire(PATIENT);
+		assertAcquiresWithin(interval.minusMillis(1), holder);
+		this.fleet.dropAllRequests(true);
+		this.world.run(Duration.ofMillis(2));
+		this.fleet.dropAllRequests(false);
+		assertThat(this.fleet.requests("extend")).as("one for each master").isEqualTo(3);
+		this.world.run(Duration.ofMillis(800));
+		assertThat(holder.join().remaining()).isGreaterThan(LEASE.minusSeconds(1));
+	}
+
+	@Test
 	void masterThatStaysSilentDelaysTheCallerByASecondIfAnotherOneRecovers() {
 		this.fleet.dropRequests(0, true);
 		this.world.run(Duration.ofSeconds(5));
@@ -160,6 +184,17 @@ class LateRepliesTests {
 		this.world.run(Duration.ofMillis(1));
 		this.fleet.dropRequests(0, true);
 		assertAcquiresWithin(Duration.ofMillis(160), acquire(PATIENT));
+	}
+
+	private void keepRequestsOverdue() {
+		this.fleet.raiseLatencyTo(Duration.ofMillis(70));
+		inspectRegularly();
+		this.world.run(Duration.ofMillis(2200));
+	}
+
+	private void inspectRegularly() {
+		this.locks.inspect("other");
+		this.world.schedule(this::inspectRegularly, Duration.ofMillis(60));
 	}
 
 	private CompletableFuture<Lease> acquire(LockOptions options) {

@@ -304,11 +304,12 @@ public final class Master implements MasterChannel.Listener {
 	}
 
 	/**
-	 * Return whether any request that has timed out may still be answered. It is lost
-	 * once a later one is answered, or this master has been silent for a second.
+	 * Return whether a request that has timed out may still be answered. It is lost once
+	 * a later one is answered, or this master has been silent for a second.
+	 * @param timedOutBy a time at or after its timeout, by the monotonic clock
 	 */
-	public boolean mayStillAnswer() {
-		return !this.channel.overdue().isEmpty() && silence().compareTo(DEAD_AFTER) < 0;
+	public boolean mayStillAnswer(long timedOutBy) {
+		return !this.channel.overdue().areAcknowledgedUpTo(timedOutBy) && silence().compareTo(DEAD_AFTER) < 0;
 	}
 
 	public boolean isSuspended() {

@@ -53,10 +53,6 @@ final class OverdueMessages {
 		}
 	}
 
-	boolean isEmpty() {
-		return this.messages.isEmpty();
-	}
-
 	boolean haveTooManyKeys() {
 		return this.keys > MAX_KEYS;
 	}
