@@ -30,6 +30,7 @@ import io.github.redlock.quorum.queue.Contender;
 import io.github.redlock.quorum.round.Grant;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Round;
+import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Timer;
 import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
@@ -133,7 +134,8 @@ final class Acquisition implements Contender.Caller {
 		}
 		catch (RuntimeException | Error ex) {
 			if (this.doneWaiting || this.held != null) {
-				throw ex;
+				EventLoop.logFailure(ex);
+				return;
 			}
 			fail(ex);
 			Round round = this.contender.lastRound();
@@ -153,7 +155,8 @@ final class Acquisition implements Contender.Caller {
 		}
 		else {
 			this.queuedLocally = true;
-			this.queueTimeout = this.quorum.loop().scheduleForCaller(this::timedOutBehindOthers, timeLeft());
+			this.queueTimeout = this.quorum.loop()
+				.scheduleForCaller(() -> runOrFail(this::timedOutBehindOthers), timeLeft());
 		}
 	}
 
@@ -167,9 +170,10 @@ final class Acquisition implements Contender.Caller {
 			giveUpIfStillBehind();
 			return;
 		}
+		Runnable giveUp = () -> runOrFail(this::giveUpIfStillBehind);
 		// in a later task, so that a caller that gives up has left the queues
-		explanation.thenRunAsync(this::giveUpIfStillBehind, this.quorum.loop()::executeForCaller);
-		this.queueTimeout = this.quorum.loop().scheduleForCaller(this::giveUpIfStillBehind, this.quorum.callTimeout());
+		explanation.thenRunAsync(giveUp, this.quorum.loop()::executeForCaller);
+		this.queueTimeout = this.quorum.loop().scheduleForCaller(giveUp, this.quorum.callTimeout());
 	}
 
 	private CompletableFuture<?> askCallersAhead() {
@@ -242,7 +246,13 @@ final class Acquisition implements Contender.Caller {
 	public void succeed(Grant grant) {
 		this.lossToReport = null;
 		HeldLease held = new HeldLease(this.context, grant, this.options, this);
-		held.begin(this.observation.acquired(held, this.contender.rounds()));
+		try {
+			held.begin(this.observation.acquired(held, this.contender.rounds()));
+		}
+		catch (RuntimeException | Error ex) {
+			held.discard();
+			throw ex;
+		}
 		this.held = held;
 		if (!this.outcome.complete(held)) {
 			held.discard();

@@ -31,6 +31,7 @@ import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.QuorumCall;
 import io.github.redlock.quorum.round.Round;
 import io.github.redlock.quorum.time.Durations;
+import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Moment;
 import io.github.redlock.quorum.time.Timer;
 import io.github.redlock.support.Futures;
@@ -130,7 +131,7 @@ final class LeaseKeeper {
 				this.lastRenewal = null;
 				schedule(this::renew, restOfInterval(asked));
 			}
-		});
+		}).exceptionally(EventLoop::logFailure);
 		return call.decided().thenApply((decided) -> renewalDecided(call, request.lease()));
 	}
 
@@ -258,7 +259,7 @@ final class LeaseKeeper {
 			if (refused && delay.compareTo(Durations.multiply(interval(), 2)) < 0) {
 				this.quorum.loop().schedule(() -> repair(master, Durations.multiply(pause, 2)), delay);
 			}
-		});
+		}).exceptionally(EventLoop::logFailure);
 	}
 
 	private void stop() {

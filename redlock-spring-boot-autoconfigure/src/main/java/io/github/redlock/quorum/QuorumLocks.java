@@ -285,9 +285,7 @@ public final class QuorumLocks implements AutoCloseable {
 			return outcome.get();
 		}
 		catch (InterruptedException ex) {
-			if (!outcome.cancel(false)) {
-				outcome.thenAccept(HeldLease::discard);
-			}
+			cancel(outcome);
 			Thread.currentThread().interrupt();
 			throw LockFailures.interrupted(keys, ex);
 		}
@@ -303,8 +301,9 @@ public final class QuorumLocks implements AutoCloseable {
 		if (this.closed) {
 			// not on the event loop, which may have ended
 			acquisition.reportFailure(LockFailures.shutDown(keys));
+			return acquisition.outcome();
 		}
-		else {
+		try {
 			this.loop.executeForCaller(() -> {
 				if (this.closed) {
 					shutDown(acquisition);
@@ -312,7 +311,18 @@ public final class QuorumLocks implements AutoCloseable {
 				acquisition.begin();
 			});
 		}
+		catch (RuntimeException | Error ex) {
+			// the task may still run, and nobody would close its lease
+			cancel(acquisition.outcome());
+			throw ex;
+		}
 		return acquisition.outcome();
+	}
+
+	private static void cancel(CompletableFuture<HeldLease> outcome) {
+		if (!outcome.cancel(false)) {
+			outcome.thenAccept(HeldLease::discard);
+		}
 	}
 
 	private static void shutDown(Acquisition acquisition) {

@@ -29,6 +29,7 @@ import io.github.redlock.quorum.round.Round;
 import io.github.redlock.quorum.round.RoundLimiter.WaitingRound;
 import io.github.redlock.quorum.round.Verdict;
 import io.github.redlock.quorum.time.Durations;
+import io.github.redlock.quorum.time.EventLoop;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,7 +101,8 @@ public final class Contender {
 	private void awaitLimiter() {
 		boolean poll = this.round != null && this.retries.isPollAfter(this.round);
 		long since = poll ? this.quorum.clocks().nanoTime() : this.caller.startNanos();
-		this.waitingRound = this.quorum.limiter().begin(since, this::beginRound, stepTimeout(), this::limiterTimedOut);
+		this.waitingRound = this.quorum.limiter()
+			.begin(since, this::beginRound, stepTimeout(), () -> this.caller.runOrFail(this::limiterTimedOut));
 	}
 
 	private void overtakePolls() {
@@ -141,7 +143,7 @@ public final class Contender {
 			next.overdue().thenRun(() -> {
 				ended.complete(Verdict.NO_QUORUM);
 				this.caller.roundLost(next, true);
-			});
+			}).exceptionally(EventLoop::logFailure);
 			next.begin().thenAccept((verdict) -> {
 				// first, so that the next round can share a message with what follows
 				ended.complete(verdict);

@@ -31,6 +31,7 @@ import io.github.redlock.quorum.round.Replies;
 import io.github.redlock.quorum.round.Round;
 import io.github.redlock.quorum.round.Verdict;
 import io.github.redlock.quorum.time.Durations;
+import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
@@ -177,7 +178,7 @@ final class RetrySchedule {
 				if (this.precedingRelease != null) {
 					askWithin(Duration.ZERO);
 				}
-			});
+			}).exceptionally(EventLoop::logFailure);
 		}
 	}
 
@@ -317,12 +318,15 @@ final class RetrySchedule {
 	}
 
 	private void startTimer(Duration delay) {
-		this.timer.cancel();
+		Timer.Cancellable former = this.timer;
 		if (delay.isNegative() || delay.isZero()) {
+			former.cancel();
 			roundIsDue();
 		}
 		else {
 			this.timer = this.quorum.loop().scheduleForCaller(this::roundIsDue, delay);
+			// last, so that an error cannot leave the caller without a timer
+			former.cancel();
 		}
 	}
 

@@ -67,7 +67,7 @@ final class Claim {
 		this.unanswered++;
 		this.withdrawal = this.master.acquire(this.round.request(), proposal, (reply) -> {
 			this.withdrawal = null;
-			answered(reply);
+			this.round.runOrAbandon(() -> answered(reply));
 		});
 	}
 
@@ -122,7 +122,7 @@ final class Claim {
 	void release(boolean stayQueued, Consumer<@Nullable Boolean> answer) {
 		boolean withdrawn = this.withdrawal != null && this.withdrawal.withdraw();
 		if ((withdrawn || reply() instanceof NotAsked) && this.lastRepair == null) {
-			if (this.round.wasWonAfterQueueing()) {
+			if (wasWonAfterQueueing()) {
 				this.master.leaveQueues(this.round.request());
 			}
 			answer.accept(withdrawn ? Boolean.TRUE : null);
@@ -139,6 +139,11 @@ final class Claim {
 		else {
 			answer.accept(null);
 		}
+	}
+
+	// the process has had its turn, but a master that was not asked still queues it
+	private boolean wasWonAfterQueueing() {
+		return this.round.verdict() == Verdict.WON && this.round.replies().lastTicket() != 0;
 	}
 
 	private boolean needsRelease(boolean stayQueued) {

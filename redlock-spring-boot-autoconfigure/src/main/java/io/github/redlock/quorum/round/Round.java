@@ -30,6 +30,7 @@ import io.github.redlock.quorum.master.AcquireReply.Unknown;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.time.Durations;
+import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Moment;
 import io.github.redlock.quorum.time.Timer;
 import io.github.redlock.support.Futures;
@@ -149,6 +150,17 @@ public final class Round {
 		}
 	}
 
+	// no further step may follow, and the caller would wait for the verdict forever
+	void runOrAbandon(Runnable step) {
+		try {
+			step.run();
+		}
+		catch (RuntimeException | Error ex) {
+			abandonIfUndecided();
+			EventLoop.logFailure(ex);
+		}
+	}
+
 	private void assess() {
 		if (this.replies.isWon()) {
 			this.voting = false;
@@ -177,7 +189,7 @@ public final class Round {
 	private void whileVotingAfter(Duration delay, Runnable task) {
 		Timer.Cancellable timeout = this.quorum.loop().schedule(() -> {
 			if (this.voting) {
-				task.run();
+				runOrAbandon(task);
 			}
 		}, delay);
 		this.verdict.thenRun(timeout::cancel);
@@ -210,7 +222,7 @@ public final class Round {
 		}
 		else {
 			new QuorumCall(this.quorum, (master, answer) -> claim(master).confirm(token, answer)).decided()
-				.thenAccept((call) -> confirmed(call.isAgreed()));
+				.thenAccept((call) -> runOrAbandon(() -> confirmed(call.isAgreed())));
 		}
 	}
 
@@ -268,7 +280,7 @@ public final class Round {
 		this.allReplies.thenRun(() -> {
 			this.onLateRefusal = handler;
 			this.replies.masters(AcquireReply::isRefusal).forEach(handler);
-		});
+		}).exceptionally(EventLoop::logFailure);
 	}
 
 	/**
@@ -293,14 +305,6 @@ public final class Round {
 
 	private Claim claim(Master master) {
 		return this.claims.get(master.index());
-	}
-
-	/**
-	 * Return whether this process may still be in the queue of a master that this round
-	 * has not reached, although it has had its turn.
-	 */
-	boolean wasWonAfterQueueing() {
-		return verdict() == Verdict.WON && this.replies.lastTicket() != 0;
 	}
 
 	/**

@@ -95,12 +95,13 @@ public final class RoundLimiter {
 		// also ends a round that cannot even begin
 		Futures.done()
 			.thenCompose((begun) -> round.get())
-			.whenComplete((verdict, failure) -> ended(verdict, this.clocks.nanoTime() - start));
+			.whenComplete((verdict, failure) -> ended(verdict, start))
+			.exceptionally(EventLoop::logFailure);
 	}
 
-	private void ended(@Nullable Verdict verdict, long nanos) {
+	private void ended(@Nullable Verdict verdict, long start) {
 		this.running--;
-		if (nanos > this.longestRound) {
+		if (this.clocks.nanoTime() - start > this.longestRound) {
 			this.limit = Math.max(MIN_LIMIT, this.limit - this.limit / DECREASE_DIVISOR);
 		}
 		else if (!this.waiting.isEmpty() && verdict != Verdict.NO_QUORUM && verdict != Verdict.ABANDONED) {

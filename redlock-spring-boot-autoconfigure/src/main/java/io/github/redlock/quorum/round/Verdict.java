@@ -59,7 +59,7 @@ public enum Verdict {
 	/** Too few masters voted in time. */
 	NO_QUORUM,
 
-	/** The caller has left before the masters had decided. */
+	/** The caller has left, or an unexpected error has occurred, before the decision. */
 	ABANDONED;
 
 	/**

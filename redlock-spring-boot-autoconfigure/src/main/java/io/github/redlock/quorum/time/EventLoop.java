@@ -159,7 +159,13 @@ public final class EventLoop implements Executor, Timer {
 		Cancellable timeout = this.timer.schedule(() -> queue.execute(unlessCancelled), delay);
 		return () -> {
 			cancelled.set(true);
-			timeout.cancel();
+			try {
+				timeout.cancel();
+			}
+			catch (RuntimeException | Error ex) {
+				// the task is cancelled anyway, so the step that cancels it can continue
+				logFailure(ex);
+			}
 		};
 	}
 
@@ -168,6 +174,17 @@ public final class EventLoop implements Executor, Timer {
 	 */
 	public Timer independentTimer() {
 		return this.timer;
+	}
+
+	/**
+	 * Log an unexpected failure. The loop does so for its tasks, but a future hides what
+	 * its callbacks throw.
+	 * @return {@code null}, for use with {@link CompletionStage#exceptionally}
+	 */
+	@SuppressWarnings({ "NullAway", "TypeParameterUnusedInFormals" }) // nobody reads it
+	public static <T> T logFailure(Throwable failure) {
+		logger.log(Level.WARNING, "A task of the lock engine failed", Futures.unwrap(failure));
+		return null;
 	}
 
 	private void start() {
@@ -194,7 +211,7 @@ public final class EventLoop implements Executor, Timer {
 			}
 		}
 		catch (RuntimeException | Error ex) {
-			logger.log(Level.WARNING, "A task of the lock engine failed", ex);
+			logFailure(ex);
 		}
 		finally {
 			this.running.set(false);

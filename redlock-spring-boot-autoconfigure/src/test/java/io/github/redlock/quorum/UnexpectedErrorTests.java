@@ -1,0 +1,228 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.quorum;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.IntStream;
+
+import ch.qos.logback.classic.Level;
+import io.github.redlock.Lease;
+import io.github.redlock.LogRecorder;
+import io.github.redlock.quorum.time.Clocks;
+import io.github.redlock.quorum.time.EventLoop;
+import io.github.redlock.quorum.time.Timer;
+import io.github.redlock.support.Futures;
+import org.assertj.core.api.SoftAssertions;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/**
+ * Tests that an error within the event loop, such as a lack of memory, is reported, and
+ * blocks neither a caller nor its key. A scenario is repeated with the error at each use
+ * of a clock or of the timer.
+ */
+class UnexpectedErrorTests {
+
+	private static final Duration FAST = Duration.ofNanos(10_000);
+
+	private static final Duration OUTAGE = Duration.ofMillis(80);
+
+	private static final List<String> KEYS = List.of("a");
+
+	private static final LockOptions OPTIONS = new LockOptions(Duration.ofSeconds(1), Duration.ofSeconds(3));
+
+	@AutoClose
+	private final LogRecorder muted = LogRecorder.muting("io.github.redlock.quorum");
+
+	@ParameterizedTest
+	@EnumSource
+	void errorIsReportedAndBlocksNobody(Source source) {
+		SoftAssertions softly = new SoftAssertions();
+		for (Outage outage : Outage.values()) {
+			int uses = new Scenario(source, 0).run(outage).uses;
+			assertThat(uses).isGreaterThan(10);
+			IntStream.rangeClosed(1, uses).forEach((use) -> new Scenario(source, use).run(outage).verify(softly));
+		}
+		softly.assertAll();
+	}
+
+	@Test
+	void callThatWasRejectedDoesNotAcquireTheLockLater() {
+		Scenario scenario = new Scenario(Source.WALL_CLOCK, 0);
+		scenario.rejectsNextTurn = true;
+		assertThatExceptionOfType(RejectedExecutionException.class)
+			.isThrownBy(() -> scenario.locks.acquireAsync(KEYS, OPTIONS));
+		scenario.world.run(Duration.ofSeconds(1));
+		assertThat(scenario.locks.held()).isEmpty();
+		assertThat(scenario.locks.waiting()).isEmpty();
+	}
+
+	enum Source {
+
+		WALL_CLOCK, MONOTONIC_CLOCK, SCHEDULING, CANCELLATION
+
+	}
+
+	enum Outage {
+
+		STALL, LOST_REQUESTS
+
+	}
+
+	/**
+	 * Callers wait for another process during an outage of the masters. Then they pass
+	 * the lock on, renew it, rejoin the queues, and release it.
+	 */
+	private static final class Scenario implements Clocks, Timer {
+
+		private final PausedWorld world = new PausedWorld();
+
+		private final Fleet fleet = new Fleet(this.world, FAST, FAST, FAST);
+
+		private final QuorumLocks locks = this.fleet.start("faulty", this, new EventLoop(this::runTurn, this, () -> 0));
+
+		private final QuorumLocks other = this.fleet.start(1).get(0);
+
+		private final Source source;
+
+		private final int failingUse;
+
+		private final Error error = new InternalError("expected");
+
+		private List<CompletableFuture<Lease>> callers = List.of();
+
+		private CompletableFuture<Lease> impatient = new CompletableFuture<>();
+
+		private int uses;
+
+		private boolean armed;
+
+		private boolean inLoop;
+
+		private boolean rejectsNextTurn;
+
+		private boolean reported;
+
+		/**
+		 * Start the processes.
+		 * @param source what throws the error
+		 * @param failingUse the number of the use that throws it, or zero for none
+		 */
+		Scenario(Source source, int failingUse) {
+			this.source = source;
+			this.failingUse = failingUse;
+		}
+
+		Scenario run(Outage outage) {
+			this.other.acquireAsync(KEYS, OPTIONS.withRenew(false));
+			this.world.run(Duration.ofMillis(10));
+			if (outage == Outage.STALL) {
+				this.fleet.stallMasters(OUTAGE);
+			}
+			else {
+				this.fleet.dropAllRequests(true);
+				this.world.schedule(() -> this.fleet.dropAllRequests(false), OUTAGE);
+			}
+			try (LogRecorder recorder = LogRecorder.of(EventLoop.class, Level.WARN, (entry) -> this.reported = true)) {
+				this.armed = true;
+				this.callers = IntStream.of(1, 1, 700, 1).mapToObj(this::holdFor).toList();
+				this.impatient = this.locks.acquireAsync(KEYS, OPTIONS.withWaitFor(Duration.ofMillis(20)));
+				this.impatient.whenComplete((lease, failure) -> record(failure));
+				this.world.run(Duration.ofSeconds(2));
+				this.armed = false;
+			}
+			this.world.run(OPTIONS.waitFor());
+			return this;
+		}
+
+		private CompletableFuture<Lease> holdFor(int millis) {
+			return this.locks.acquireAsync(KEYS, OPTIONS).whenComplete((lease, failure) -> {
+				record(failure);
+				if (lease != null) {
+					this.world.schedule(() -> lease.closeAsync().whenComplete((closed, ex) -> record(ex)),
+							Duration.ofMillis(millis));
+				}
+			});
+		}
+
+		private void record(@Nullable Throwable failure) {
+			this.reported |= failure != null && Futures.unwrap(failure) == this.error;
+		}
+
+		void verify(SoftAssertions softly) {
+			String place = List.of(this.error.getStackTrace()).subList(2, 9).toString();
+			softly.assertThat(this.reported).as("reported: %s", place).isTrue();
+			softly.assertThat(this.callers).as("callers: %s", place).allMatch(CompletableFuture::isDone);
+			softly.assertThat(this.impatient).as("impatient caller: %s", place).isCompletedExceptionally();
+			softly.assertThat(this.locks.held()).as("held: %s", place).isEmpty();
+			CompletableFuture<Lease> later = this.locks.acquireAsync(KEYS, OPTIONS);
+			this.world.run(Duration.ofSeconds(1));
+			softly.assertThat(later).as("later caller: %s", place).isCompleted();
+		}
+
+		private void use(Source used) {
+			if (this.armed && this.inLoop && used == this.source && ++this.uses == this.failingUse) {
+				this.error.fillInStackTrace();
+				throw this.error;
+			}
+		}
+
+		private void runTurn(Runnable turn) {
+			if (this.rejectsNextTurn) {
+				this.rejectsNextTurn = false;
+				throw new RejectedExecutionException();
+			}
+			boolean nested = this.inLoop;
+			this.inLoop = true;
+			turn.run();
+			this.inLoop = nested;
+		}
+
+		@Override
+		public long nanoTime() {
+			use(Source.MONOTONIC_CLOCK);
+			return this.world.nanoTime();
+		}
+
+		@Override
+		public long wallMicros() {
+			use(Source.WALL_CLOCK);
+			return this.world.wallMicros();
+		}
+
+		@Override
+		public Cancellable schedule(Runnable task, Duration delay) {
+			use(Source.SCHEDULING);
+			Cancellable scheduled = this.world.schedule(task, delay);
+			return () -> {
+				use(Source.CANCELLATION);
+				scheduled.cancel();
+			};
+		}
+
+	}
+
+}
