@@ -702,7 +702,8 @@ class QueueTests implements InvocationHandler, Clocks {
 			}
 			case "breakLock" -> this.released;
 			case "joinQueues" -> this.released.thenApply((held) -> 0);
-			case "ping", "confirm", "extend" -> CompletableFuture.completedStage(true);
+			case "ping" -> CompletableFuture.completedStage(null);
+			case "confirm", "extend" -> CompletableFuture.completedStage(true);
 			case "subscribe" -> subscribe(arguments);
 			default -> throw new UnsupportedOperationException(method.getName());
 		};
