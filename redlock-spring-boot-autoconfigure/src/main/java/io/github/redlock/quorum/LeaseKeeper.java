@@ -26,7 +26,7 @@ import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.Recovering;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.Master;
-import io.github.redlock.quorum.master.Master.Withdrawal;
+import io.github.redlock.quorum.master.PendingRequest;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.QuorumCall;
 import io.github.redlock.quorum.round.Round;
@@ -68,10 +68,10 @@ final class LeaseKeeper {
 	private Timer.Cancellable nextRenewal = Timer.Cancellable.NONE;
 
 	/** The most recent renewal, until it is confirmed. No other schedules the next. */
-	private @Nullable QuorumCall lastRenewal;
+	private @Nullable Renewal lastRenewal;
 
 	/** The requests of the last confirmed renewal, until all masters have answered. */
-	private List<Withdrawal> lastConfirmed = List.of();
+	private List<PendingRequest> lastConfirmed = List.of();
 
 	/** Whether the lease is closed, and only {@code atLeast} keeps its lock. */
 	private boolean retained;
@@ -121,13 +121,14 @@ final class LeaseKeeper {
 			return CompletableFuture.completedFuture(false);
 		}
 		this.round.markRenewed();
-		QuorumCall call = extend(request);
-		this.lastRenewal = call;
+		Renewal renewal = extend(request);
+		this.lastRenewal = renewal;
+		QuorumCall call = renewal.call();
 		// late answers count, too: the validity starts with the request
 		call.agreed().thenRun(() -> {
 			this.lease.extendValidity(asked, validity);
 			call.handleRefusals(this::repair);
-			if (call == this.lastRenewal) {
+			if (renewal.equals(this.lastRenewal)) {
 				this.lastRenewal = null;
 				schedule(this::renew, restOfInterval(asked));
 			}
@@ -139,14 +140,19 @@ final class LeaseKeeper {
 	private void retry(Moment asked) {
 		// wait for at most half of the validity that was left at the request
 		Duration longest = this.retained ? interval() : Durations.min(interval(), this.lease.remaining());
-		QuorumCall call = this.lastRenewal;
+		Renewal last = this.lastRenewal;
 		boolean recent = asked.until(this.quorum.clocks().now()).compareTo(longest) < 0;
-		if (call != null && (!call.decided().isDone() || (recent && call.mayStillAgree()))) {
+		if (last != null && (!last.call().decided().isDone() || (recent && mayStillBeConfirmed(last)))) {
 			schedule(() -> retry(asked), retryDelay());
 		}
 		else {
 			renew();
 		}
+	}
+
+	private boolean mayStillBeConfirmed(Renewal renewal) {
+		long late = renewal.requests().stream().filter(PendingRequest::expectsLateAnswer).count();
+		return renewal.call().yes() + late >= this.quorum.majority();
 	}
 
 	private Duration retryDelay() {
@@ -193,15 +199,15 @@ final class LeaseKeeper {
 	}
 
 	// frequent renewals would pile up for the slowest master, which needs only the latest
-	private QuorumCall extend(LockRequest request) {
-		List<Withdrawal> requests = new ArrayList<>();
+	private Renewal extend(LockRequest request) {
+		List<PendingRequest> requests = new ArrayList<>();
 		QuorumCall call = new QuorumCall(this.quorum, (master, answer) -> requests.add(master.extend(request, answer)));
-		call.allAnswered().thenRun(requests::clear);
 		call.agreed().thenRun(() -> {
-			this.lastConfirmed.forEach(Withdrawal::withdraw);
+			this.lastConfirmed.forEach(PendingRequest::withdraw);
 			this.lastConfirmed = requests;
+			call.allAnswered().thenRun(requests::clear);
 		});
-		return call;
+		return new Renewal(call, requests);
 	}
 
 	/**
@@ -364,6 +370,9 @@ final class LeaseKeeper {
 				.failed("release", "No majority of the masters confirmed the release of the lock on "
 						+ this.lease.keys() + "; where they still hold it, it expires with its lease at the latest");
 		}
+	}
+
+	private record Renewal(QuorumCall call, List<PendingRequest> requests) {
 	}
 
 }

@@ -106,7 +106,7 @@
  * back-off: the next round depends on the replies and announcements of the masters (each
  * wait is limited to a second).
  * <li>How long a round waits for masters that have timed out: {@code Round.above} and
- * {@code Master.mayStillAnswer}.
+ * {@code PendingRequest.expectsLateAnswer}.
  * <li>How long a split vote waits for slow masters: {@code RetrySchedule.splitTimeout}.
  * <li>How often a suspended master is pinged, and a release retried:
  * {@code MasterWatch.MAINTENANCE_INTERVAL}.

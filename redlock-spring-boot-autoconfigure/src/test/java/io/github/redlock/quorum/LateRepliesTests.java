@@ -143,6 +143,44 @@ class LateRepliesTests {
 	}
 
 	@Test
+	void largeRequestDelaysNoOtherOnceItsLateAnswerHasArrived() {
+		this.world.run(Duration.ofMillis(10));
+		this.fleet.stallMasters(Duration.ofMillis(55));
+		List<String> keys = IntStream.range(0, 1000).mapToObj((i) -> "key:" + i).toList();
+		assertAcquiresWithin(Duration.ofMillis(60), this.locks.acquireAsync(keys, PATIENT));
+		assertAcquiresWithin(Duration.ofMillis(1), acquire(PATIENT));
+	}
+
+	@Test
+	void requestIsNotLostBecauseOneThatWasSentAlongWithItIsAnswered() {
+		this.world.run(Duration.ofMillis(10));
+		answerAnotherRequestLongBeforeTheNextOne();
+		assertAcquiresWithin(Duration.ofMillis(801), acquire(PATIENT));
+		assertThat(this.fleet.requests("acquire")).as("one for each master").isEqualTo(3);
+	}
+
+	@Test
+	void renewalIsNotLostBecauseARequestThatWasSentAlongWithItIsAnswered() {
+		Duration interval = LEASE.dividedBy(3);
+		this.world.run(Duration.ofMillis(10));
+		this.world.schedule(this::answerAnotherRequestLongBeforeTheNextOne, interval);
+		CompletableFuture<Lease> holder = acquire(PATIENT);
+		assertAcquiresWithin(interval.plusSeconds(1), holder);
+		assertThat(holder.join().remaining()).isGreaterThan(LEASE.minusSeconds(2));
+		assertThat(this.fleet.requests("extend")).as("one for each master").isEqualTo(3);
+	}
+
+	@Test
+	void releaseIsNotLostBecauseARequestThatWasSentAlongWithItIsAnswered() {
+		CompletableFuture<Lease> holder = acquire(PATIENT);
+		assertAcquiresWithin(Duration.ofMillis(10), holder);
+		answerAnotherRequestLongBeforeTheNextOne();
+		holder.join().closeAsync();
+		this.world.run(Duration.ofSeconds(2));
+		assertThat(this.fleet.requests("release")).as("one for each master").isEqualTo(3);
+	}
+
+	@Test
 	void lostRequestIsRepeatedEvenIfOthersAreAlwaysOverdue() {
 		keepRequestsOverdue();
 		this.fleet.dropAllRequests(true);
@@ -184,6 +222,12 @@ class LateRepliesTests {
 		this.world.run(Duration.ofMillis(1));
 		this.fleet.dropRequests(0, true);
 		assertAcquiresWithin(Duration.ofMillis(160), acquire(PATIENT));
+	}
+
+	private void answerAnotherRequestLongBeforeTheNextOne() {
+		this.fleet.stallMasters(Duration.ofMillis(100));
+		this.locks.inspect("other");
+		this.fleet.stallMasters(Duration.ofMillis(700));
 	}
 
 	private void keepRequestsOverdue() {

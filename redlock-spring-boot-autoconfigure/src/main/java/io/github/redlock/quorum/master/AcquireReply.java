@@ -22,7 +22,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeoutException;
 
 import io.github.redlock.LockHolder;
-import io.github.redlock.quorum.master.MasterChannel.NotSentException;
 import io.github.redlock.quorum.master.MasterStatus.Condition;
 import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;

@@ -28,7 +28,6 @@ import java.util.function.Supplier;
 
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.NewMaster;
-import io.github.redlock.quorum.master.MasterChannel.NotSentException;
 import io.github.redlock.quorum.master.RequestQueue.Priority;
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
@@ -127,7 +126,7 @@ public final class Master implements MasterChannel.Listener {
 	 * Request a lock.
 	 * @param proposal the fencing token to store, unless a larger one is needed
 	 */
-	public Withdrawal acquire(LockRequest request, long proposal, Consumer<AcquireReply> callback) {
+	public PendingRequest acquire(LockRequest request, long proposal, Consumer<AcquireReply> callback) {
 		return sendUnlessSuspended(Priority.ACQUISITION, request,
 				() -> this.node.acquire(withClockMargin(request), proposal), vote(callback));
 	}
@@ -161,7 +160,7 @@ public final class Master implements MasterChannel.Listener {
 		sendUnlessSuspended(Priority.URGENT, request, () -> this.node.confirm(request, token), orNull(callback));
 	}
 
-	public Withdrawal extend(LockRequest request, Consumer<@Nullable Boolean> callback) {
+	public PendingRequest extend(LockRequest request, Consumer<@Nullable Boolean> callback) {
 		return sendUnlessSuspended(Priority.URGENT, request, () -> this.node.extend(withClockMargin(request)),
 				orNull(callback));
 	}
@@ -180,7 +179,7 @@ public final class Master implements MasterChannel.Listener {
 				});
 	}
 
-	public Withdrawal joinQueues(LockRequest request, Consumer<@Nullable Integer> callback) {
+	public PendingRequest joinQueues(LockRequest request, Consumer<@Nullable Integer> callback) {
 		return sendUnlessSuspended(Priority.RELEASE, request, () -> this.node.joinQueues(request), orNull(callback));
 	}
 
@@ -222,14 +221,14 @@ public final class Master implements MasterChannel.Listener {
 		this.channel.send(Priority.URGENT, NO_LOCK, operation, orNull(callback));
 	}
 
-	private <T> Withdrawal sendUnlessSuspended(Priority priority, LockRequest request,
+	private <T> PendingRequest sendUnlessSuspended(Priority priority, LockRequest request,
 			Supplier<CompletionStage<T>> operation, BiConsumer<@Nullable T, @Nullable Throwable> callback) {
 		if (!this.suspended) {
 			return this.channel.send(priority, request, operation, callback);
 		}
 		NotSentException failure = new NotSentException(suspensionReason(), silence());
 		this.loop.execute(() -> callback.accept(null, failure));
-		return () -> true;
+		return PendingRequest.NEVER_SENT;
 	}
 
 	// longer than the lease, to cover steps of the master's clock too small to detect
@@ -303,13 +302,9 @@ public final class Master implements MasterChannel.Listener {
 		return (this.lastFailure != null) ? reason + ", last failure: " + this.lastFailure : reason;
 	}
 
-	/**
-	 * Return whether a request that has timed out may still be answered. It is lost once
-	 * a later one is answered, or this master has been silent for a second.
-	 * @param timedOutBy a time at or after its timeout, by the monotonic clock
-	 */
-	public boolean mayStillAnswer(long timedOutBy) {
-		return !this.channel.overdue().areAcknowledgedUpTo(timedOutBy) && silence().compareTo(DEAD_AFTER) < 0;
+	@Override
+	public boolean isPresumedDead() {
+		return silence().compareTo(DEAD_AFTER) >= 0;
 	}
 
 	public boolean isSuspended() {
@@ -381,19 +376,6 @@ public final class Master implements MasterChannel.Listener {
 	public void close() {
 		this.closed = true;
 		this.channel.close();
-	}
-
-	/**
-	 * Withdraws a request that has not been sent yet.
-	 */
-	@FunctionalInterface
-	public interface Withdrawal {
-
-		/**
-		 * Withdraw the request, and return whether the master will never receive it.
-		 */
-		boolean withdraw();
-
 	}
 
 }

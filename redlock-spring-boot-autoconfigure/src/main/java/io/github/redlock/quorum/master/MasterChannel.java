@@ -105,21 +105,12 @@ final class MasterChannel {
 	 * @param callback receives the answer, a {@link TimeoutException}, a
 	 * {@link NotSentException} if the request is never sent, or another failure
 	 */
-	<T> Master.Withdrawal send(Priority priority, LockRequest lock, Supplier<CompletionStage<T>> operation,
+	<T> PendingRequest send(Priority priority, LockRequest lock, Supplier<CompletionStage<T>> operation,
 			BiConsumer<@Nullable T, @Nullable Throwable> callback) {
-		long lease = lock.lease().toNanos();
-		boolean forHeldLock = (priority == Priority.URGENT || priority == Priority.RELEASE);
-		Request<T> request = new Request<>(lock, operation, callback,
-				forHeldLock ? lease : Math.min(lease, MAX_WAIT_TIMEOUTS * this.nodeTimeout));
+		Request<T> request = new Request<>(priority, lock, operation, callback);
 		this.waiting.of(priority).add(request);
 		scheduleFlush();
-		return () -> {
-			boolean unsent = this.waiting.of(priority).remove(request);
-			if (unsent) {
-				request.fail(new NotSentException("not needed any more", Duration.ZERO));
-			}
-			return unsent;
-		};
+		return request;
 	}
 
 	/**
@@ -217,6 +208,7 @@ final class MasterChannel {
 		long now = this.awakeClock.at(this.clocks.nanoTime());
 		if (message.answered) {
 			this.congestion.answered(message.keys, message.awakeAtSending, message.timeoutStart, now);
+			this.overdue.removeAnswered(message.sent);
 		}
 		boolean first = (this.unanswered.peek() == message);
 		this.unanswered.remove(message);
@@ -276,6 +268,11 @@ final class MasterChannel {
 		 */
 		void missed();
 
+		/**
+		 * Return whether the master has been silent for too long to expect late answers.
+		 */
+		boolean isPresumedDead();
+
 	}
 
 	/**
@@ -325,7 +322,9 @@ final class MasterChannel {
 	/**
 	 * A request that waits to be sent, or for its answer.
 	 */
-	private final class Request<T> {
+	private final class Request<T> implements PendingRequest {
+
+		private final Priority priority;
 
 		private final Supplier<CompletionStage<T>> operation;
 
@@ -335,17 +334,39 @@ final class MasterChannel {
 
 		private final long deadline;
 
+		private @Nullable Long sent;
+
 		private boolean done;
 
-		Request(LockRequest request, Supplier<CompletionStage<T>> operation,
-				BiConsumer<@Nullable T, @Nullable Throwable> callback, long maxWait) {
+		Request(Priority priority, LockRequest request, Supplier<CompletionStage<T>> operation,
+				BiConsumer<@Nullable T, @Nullable Throwable> callback) {
+			this.priority = priority;
 			this.operation = operation;
 			this.callback = callback;
 			this.keys = request.keys().size();
+			long lease = request.lease().toNanos();
+			boolean forHeldLock = (priority == Priority.URGENT || priority == Priority.RELEASE);
+			long maxWait = forHeldLock ? lease : Math.min(lease, MAX_WAIT_TIMEOUTS * MasterChannel.this.nodeTimeout);
 			this.deadline = MasterChannel.this.clocks.nanoTime() + maxWait;
 		}
 
+		@Override
+		public boolean withdraw() {
+			boolean unsent = MasterChannel.this.waiting.of(this.priority).remove(this);
+			if (unsent) {
+				fail(new NotSentException("not needed any more", Duration.ZERO));
+			}
+			return unsent;
+		}
+
+		@Override
+		public boolean expectsLateAnswer() {
+			return this.sent != null && !this.done && overdue().haveAnySentBy(this.sent)
+					&& !MasterChannel.this.listener.isPresumedDead();
+		}
+
 		void send(Message message) {
+			this.sent = message.sent;
 			Futures.onComplete(this.operation.get(), (answer, failure) -> {
 				long received = MasterChannel.this.clocks.nanoTime();
 				MasterChannel.this.loop.execute(() -> {
@@ -363,21 +384,6 @@ final class MasterChannel {
 					this.callback.accept(null, failure);
 				}
 			});
-		}
-
-	}
-
-	/**
-	 * Reports that a request was not sent, and will not be.
-	 */
-	static final class NotSentException extends RuntimeException {
-
-		/** How long the master has not answered, if that is the reason. */
-		final Duration silence;
-
-		NotSentException(String reason, Duration silence) {
-			super(reason, null, false, false);
-			this.silence = silence;
 		}
 
 	}

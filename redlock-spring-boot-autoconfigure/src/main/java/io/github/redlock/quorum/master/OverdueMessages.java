@@ -44,13 +44,28 @@ final class OverdueMessages {
 	}
 
 	/**
-	 * Record an answer. As in TCP, it acknowledges all earlier messages, too.
+	 * Record an answer. As in TCP, it acknowledges all earlier messages. Those that were
+	 * sent at the same moment may have further answers to come.
 	 * @param sent when its request was sent
 	 */
 	void acknowledge(long sent) {
-		while (!this.messages.isEmpty() && this.messages.peek().sent - sent <= 0) {
+		while (!this.messages.isEmpty() && this.messages.peek().sent - sent < 0) {
 			this.keys -= this.messages.remove().keys;
 		}
+	}
+
+	/**
+	 * Remove a message whose requests have all been answered. Of those that were sent at
+	 * the same moment, it is the first one.
+	 */
+	void removeAnswered(long sent) {
+		if (!this.messages.isEmpty() && this.messages.peek().sent == sent) {
+			this.keys -= this.messages.remove().keys;
+		}
+	}
+
+	boolean haveAnySentBy(long time) {
+		return !this.messages.isEmpty() && this.messages.peek().sent - time <= 0;
 	}
 
 	boolean haveTooManyKeys() {
@@ -64,11 +79,8 @@ final class OverdueMessages {
 		return !this.messages.isEmpty() && now - this.messages.peek().since > MAX_AGE.toNanos();
 	}
 
-	/**
-	 * Return whether all messages that had timed out by a moment are acknowledged.
-	 */
-	boolean areAcknowledgedUpTo(long time) {
-		return this.messages.isEmpty() || this.messages.peek().since - time > 0;
+	boolean haveAnyTimedOutBy(long time) {
+		return !this.messages.isEmpty() && this.messages.peek().since - time <= 0;
 	}
 
 	private record Overdue(int keys, long sent, long since) {

@@ -105,7 +105,7 @@ final class PendingReleases {
 
 	// if its own answer had arrived, it would no longer be pending
 	private boolean isLost(Release release) {
-		return this.channel.overdue().areAcknowledgedUpTo(release.failedAt());
+		return !this.channel.overdue().haveAnyTimedOutBy(release.failedAt());
 	}
 
 	void retryForTheLastTime() {

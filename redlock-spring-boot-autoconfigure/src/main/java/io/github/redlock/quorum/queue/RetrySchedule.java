@@ -25,7 +25,7 @@ import java.util.random.RandomGenerator;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.Master;
-import io.github.redlock.quorum.master.Master.Withdrawal;
+import io.github.redlock.quorum.master.PendingRequest;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Replies;
 import io.github.redlock.quorum.round.Round;
@@ -80,7 +80,7 @@ final class RetrySchedule {
 	private @Nullable CompletableFuture<?> precedingRelease;
 
 	/** The requests to join the queues, which would pile up for a slow master. */
-	private List<Withdrawal> joinRequests = List.of();
+	private List<PendingRequest> joinRequests = List.of();
 
 	/** When the wait for a turn ends, by the monotonic clock. */
 	private long deadline;
@@ -350,7 +350,7 @@ final class RetrySchedule {
 		this.announcements.unregister(this.keys, this);
 		this.awaitingTurn = false;
 		this.timer.cancel();
-		this.joinRequests.forEach(Withdrawal::withdraw);
+		this.joinRequests.forEach(PendingRequest::withdraw);
 		if (this.foreignReleases != Timer.Cancellable.NONE) {
 			this.foreignReleases.cancel();
 			this.announcements.rememberForeignHolder(this.keys);

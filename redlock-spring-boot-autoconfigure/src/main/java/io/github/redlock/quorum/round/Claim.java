@@ -29,8 +29,8 @@ import io.github.redlock.quorum.master.AcquireReply.Unreplicated;
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.Master;
-import io.github.redlock.quorum.master.Master.Withdrawal;
 import io.github.redlock.quorum.master.MasterStatus.Condition;
+import io.github.redlock.quorum.master.PendingRequest;
 import io.github.redlock.quorum.time.Durations;
 import org.jspecify.annotations.Nullable;
 
@@ -46,8 +46,8 @@ final class Claim {
 
 	private final Duration maxLease;
 
-	/** Withdraws the first request, until it has a reply. */
-	private @Nullable Withdrawal withdrawal;
+	/** The first request, until it has a final reply. */
+	private @Nullable PendingRequest firstRequest;
 
 	/** The requests for the lock that the master may still execute. */
 	private int unanswered;
@@ -65,10 +65,17 @@ final class Claim {
 
 	void acquire(long proposal) {
 		this.unanswered++;
-		this.withdrawal = this.master.acquire(this.round.request(), proposal, (reply) -> {
-			this.withdrawal = null;
+		this.firstRequest = this.master.acquire(this.round.request(), proposal, (reply) -> {
+			if (!reply.isTimeout()) {
+				this.firstRequest = null;
+			}
 			this.round.runOrAbandon(() -> answered(reply));
 		});
+	}
+
+	// a request that has not timed out yet counts as missing instead
+	boolean expectsLateReply() {
+		return reply() != null && this.firstRequest != null && this.firstRequest.expectsLateAnswer();
 	}
 
 	CompletableFuture<AcquireReply> repair(Duration lease, long token) {
@@ -120,7 +127,7 @@ final class Claim {
 	 * has not answered
 	 */
 	void release(boolean stayQueued, Consumer<@Nullable Boolean> answer) {
-		boolean withdrawn = this.withdrawal != null && this.withdrawal.withdraw();
+		boolean withdrawn = this.firstRequest != null && this.firstRequest.withdraw();
 		if ((withdrawn || reply() instanceof NotAsked) && this.lastRepair == null) {
 			if (wasWonAfterQueueing()) {
 				this.master.leaveQueues(this.round.request());

@@ -45,9 +45,6 @@ public final class QuorumCall {
 
 	private final CompletableFuture<QuorumCall> allAnswered = new CompletableFuture<>();
 
-	/** When a request last timed out or failed, by the monotonic clock. */
-	private long lastTimeout;
-
 	private Consumer<Master> onRefusal = (master) -> {
 	};
 
@@ -80,9 +77,6 @@ public final class QuorumCall {
 		if (this.pending.isEmpty()) {
 			this.allAnswered.complete(this);
 		}
-		if (answer == null) {
-			this.lastTimeout = this.quorum.clocks().nanoTime();
-		}
 	}
 
 	public CompletableFuture<QuorumCall> decided() {
@@ -109,18 +103,6 @@ public final class QuorumCall {
 
 	public boolean isAgreed() {
 		return yes() >= this.quorum.majority();
-	}
-
-	/**
-	 * Return whether late replies may still complete a majority for this decided call.
-	 */
-	public boolean mayStillAgree() {
-		long possible = this.quorum.masters()
-			.stream()
-			.filter((master) -> this.yes.get(master.index())
-					|| (!this.no.get(master.index()) && master.mayStillAnswer(this.lastTimeout)))
-			.count();
-		return possible >= this.quorum.majority();
 	}
 
 	public boolean hasMajorityAnswered() {

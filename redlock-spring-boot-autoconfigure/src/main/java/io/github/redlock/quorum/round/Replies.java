@@ -50,9 +50,6 @@ public final class Replies {
 
 	private final @Nullable AcquireReply[] replies;
 
-	/** When a request last timed out, by the monotonic clock. */
-	private long lastTimeout;
-
 	Replies(Quorum quorum) {
 		this.quorum = quorum;
 		this.replies = new @Nullable AcquireReply[quorum.size()];
@@ -60,9 +57,6 @@ public final class Replies {
 
 	void set(Master master, AcquireReply reply) {
 		this.replies[master.index()] = reply;
-		if (reply.isTimeout()) {
-			this.lastTimeout = this.quorum.clocks().nanoTime();
-		}
 	}
 
 	public @Nullable AcquireReply of(Master master) {
@@ -143,11 +137,9 @@ public final class Replies {
 
 	/**
 	 * Return whether no majority has voted, but late replies may still complete one.
+	 * @param late how many requests have timed out, but may still be answered
 	 */
-	boolean needsLateReplies() {
-		int late = (int) masters(AcquireReply::isTimeout).stream()
-			.filter((master) -> master.mayStillAnswer(this.lastTimeout))
-			.count();
+	boolean needsLateReplies(int late) {
 		return !hasMajorityVoted() && isMajority(votes() + missing() + late);
 	}
 

@@ -175,7 +175,8 @@ public final class Round {
 	}
 
 	private void loseOrAwaitLateReplies() {
-		Duration left = this.replies.needsLateReplies() ? this.lateTimeout.minus(age()) : Duration.ZERO;
+		int late = (int) this.claims.stream().filter(Claim::expectsLateReply).count();
+		Duration left = this.replies.needsLateReplies(late) ? this.lateTimeout.minus(age()) : Duration.ZERO;
 		if (left.compareTo(Duration.ZERO) > 0) {
 			// no callback reports that a request is lost, so this checks regularly
 			whileVotingAfter(Durations.min(left, this.quorum.nodeTimeout()), this::assess);

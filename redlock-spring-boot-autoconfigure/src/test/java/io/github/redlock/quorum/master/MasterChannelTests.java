@@ -62,7 +62,7 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 
 	private final List<String> late = new ArrayList<>();
 
-	private final Map<String, Master.Withdrawal> withdrawals = new HashMap<>();
+	private final Map<String, PendingRequest> withdrawals = new HashMap<>();
 
 	private long millis;
 
@@ -430,6 +430,11 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 	@Override
 	public void missed() {
 		this.missed++;
+	}
+
+	@Override
+	public boolean isPresumedDead() {
+		return false;
 	}
 
 	@Override
