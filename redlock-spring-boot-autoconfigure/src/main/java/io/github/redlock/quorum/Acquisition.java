@@ -220,9 +220,9 @@ final class Acquisition implements Contender.Caller {
 	}
 
 	@Override
-	public void roundLost(Round lost, boolean hasTimeLeft) {
+	public void roundLost(Round lost) {
 		this.lossToReport = lost;
-		if (hasTimeLeft && !this.explained.isDone()) {
+		if (!this.explained.isDone() && timeLeft().compareTo(Duration.ZERO) > 0) {
 			lost.holderResolved().thenRun(() -> this.explained.complete(null));
 		}
 	}

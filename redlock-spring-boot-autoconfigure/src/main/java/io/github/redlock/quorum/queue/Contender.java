@@ -61,9 +61,6 @@ public final class Contender {
 
 	private @Nullable Round round;
 
-	/** The largest fencing token that the masters have reported. */
-	private long largestToken;
-
 	public Contender(Caller caller, Quorum quorum, Tickets tickets, Announcements announcements,
 			RandomGenerator random) {
 		this.caller = caller;
@@ -142,7 +139,7 @@ public final class Contender {
 			this.round = next;
 			next.overdue().thenRun(() -> {
 				ended.complete(Verdict.NO_QUORUM);
-				this.caller.roundLost(next, true);
+				this.caller.roundLost(next);
 			}).exceptionally(EventLoop::logFailure);
 			next.begin().thenAccept((verdict) -> {
 				// first, so that the next round can share a message with what follows
@@ -155,11 +152,9 @@ public final class Contender {
 	}
 
 	private Round newRound() {
-		if (this.round != null) {
-			this.largestToken = Math.max(this.largestToken, this.round.replies().max(AcquireReply::token));
-		}
+		long largestToken = (this.round != null) ? this.round.replies().max(AcquireReply::token) : 0;
 		LockRequest request = newRequest(this.caller.expectsBatch() ? Grant.MAX_BATCH_SIZE : 1);
-		return Round.above(this.largestToken, this.quorum, request, this.retries.splitTimeout(stepTimeout()),
+		return Round.above(largestToken, this.quorum, request, this.retries.splitTimeout(stepTimeout()),
 				this.caller.timeLeft());
 	}
 
@@ -184,10 +179,9 @@ public final class Contender {
 			this.caller.succeed(Grant.first(decided, this.quorum.clocks().now()));
 			return;
 		}
+		this.caller.roundLost(decided);
 		Duration timeLeft = this.caller.timeLeft();
-		boolean hasTimeLeft = timeLeft.compareTo(Duration.ZERO) > 0;
-		this.caller.roundLost(decided, hasTimeLeft);
-		if (hasTimeLeft) {
+		if (timeLeft.compareTo(Duration.ZERO) > 0) {
 			this.retries.retry(decided, timeLeft);
 		}
 		else if (decided.verdict() == Verdict.BUSY) {
@@ -274,8 +268,8 @@ public final class Contender {
 		/** Run a step, and fail if it throws, since no further step would follow. */
 		void runOrFail(Runnable step);
 
-		/** Record a round that is lost or overdue, and whether any wait time is left. */
-		void roundLost(Round lost, boolean hasTimeLeft);
+		/** Record a round that is lost or overdue. */
+		void roundLost(Round lost);
 
 		void succeed(Grant grant);
 

@@ -76,7 +76,15 @@ final class ExtraRounds {
 			this.blockedSince = Objects.requireNonNullElse(this.blockedSince, now);
 			return queuesMayDecide && now - this.blockedSince < this.quorum.callTimeout().toNanos();
 		}
-		return lost.mayBeFreeSoon() && (this.losses <= MIN_ROUNDS || queuesMayDecide);
+		return mayBeFreeSoon(lost) && (this.losses <= MIN_ROUNDS || queuesMayDecide);
+	}
+
+	private static boolean mayBeFreeSoon(Round lost) {
+		return switch (lost.verdict()) {
+			case MASTERS_UNSETTLED, CLOCKS_DIFFER -> true;
+			case BUSY, RESERVED, SPLIT -> lost.holder() == null;
+			default -> false;
+		};
 	}
 
 	/**

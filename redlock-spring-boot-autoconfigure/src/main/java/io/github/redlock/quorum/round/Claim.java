@@ -73,9 +73,8 @@ final class Claim {
 		});
 	}
 
-	// a request that has not timed out yet counts as missing instead
-	boolean expectsLateReply() {
-		return reply() != null && this.firstRequest != null && this.firstRequest.expectsLateAnswer();
+	boolean expectsReply() {
+		return reply() == null || (this.firstRequest != null && this.firstRequest.expectsLateAnswer());
 	}
 
 	CompletableFuture<AcquireReply> repair(Duration lease, long token) {

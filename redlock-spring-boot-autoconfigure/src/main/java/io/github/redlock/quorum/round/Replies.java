@@ -126,21 +126,15 @@ public final class Replies {
 		return isMajority(granted());
 	}
 
-	/**
-	 * Return whether no majority can grant the lock in time, and the missing replies
-	 * cannot change the reason. Without them, a missing quorum could look like a lock
-	 * that is held.
-	 */
-	boolean isLost() {
-		return !isMajority(granted() + missing()) && (hasMajorityVoted() || !isMajority(votes() + missing()));
+	boolean mayStillBeWon() {
+		return isMajority(granted() + missing());
 	}
 
 	/**
-	 * Return whether no majority has voted, but late replies may still complete one.
-	 * @param late how many requests have timed out, but may still be answered
+	 * Return whether a majority of votes is possible with so many further replies.
 	 */
-	boolean needsLateReplies(int late) {
-		return !hasMajorityVoted() && isMajority(votes() + missing() + late);
+	boolean canReachQuorumWith(int replies) {
+		return isMajority(votes() + replies);
 	}
 
 	boolean hasMajorityVoted() {
@@ -156,13 +150,12 @@ public final class Replies {
 		return isMajority(masters + this.quorum.size() - votes());
 	}
 
-	// requires isLost()
 	Verdict lossReason() {
 		int unsettled = count((reply) -> reply instanceof NewMaster || reply instanceof ClockSet);
 		if (votes() == granted() && isMajority(granted() + unsettled)) {
 			return Verdict.MASTERS_UNSETTLED;
 		}
-		if (!isMajority(votes() + missing())) {
+		if (!hasMajorityVoted()) {
 			return Verdict.NO_QUORUM;
 		}
 		if (mayBeMajority(heldByOneOwner())) {

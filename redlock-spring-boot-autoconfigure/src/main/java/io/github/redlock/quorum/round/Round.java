@@ -166,17 +166,24 @@ public final class Round {
 			this.voting = false;
 			chooseToken();
 		}
-		else if (this.replies.isLost()) {
-			loseOrAwaitLateReplies();
+		else if (!this.replies.hasMajorityVoted()) {
+			awaitQuorum();
 		}
-		else if (this.replies.hasMajorityVoted()) {
+		else if (this.replies.mayStillBeWon()) {
 			whileVotingAfter(this.splitTimeout, () -> decide(Verdict.SPLIT));
+		}
+		else {
+			decide(this.replies.lossReason());
 		}
 	}
 
-	private void loseOrAwaitLateReplies() {
-		int late = (int) this.claims.stream().filter(Claim::expectsLateReply).count();
-		Duration left = this.replies.needsLateReplies(late) ? this.lateTimeout.minus(age()) : Duration.ZERO;
+	// even if the round cannot be won, or a missing quorum could look like a held lock
+	private void awaitQuorum() {
+		if (this.replies.canReachQuorumWith(this.replies.missing())) {
+			return;
+		}
+		int expected = (int) this.claims.stream().filter(Claim::expectsReply).count();
+		Duration left = this.replies.canReachQuorumWith(expected) ? this.lateTimeout.minus(age()) : Duration.ZERO;
 		if (left.compareTo(Duration.ZERO) > 0) {
 			// no callback reports that a request is lost, so this checks regularly
 			whileVotingAfter(Durations.min(left, this.quorum.nodeTimeout()), this::assess);
@@ -314,19 +321,6 @@ public final class Round {
 	public boolean lossAppliesTo(Set<String> keys) {
 		Verdict reason = verdict();
 		return reason.isWithoutQuorum() || (reason.isContended() && keys.containsAll(this.request.keys()));
-	}
-
-	/**
-	 * Return whether this round was lost for a reason that may be gone in a moment. Even
-	 * a lock that is {@link #isProbablyTaken() probably taken} may be free soon, unless a
-	 * majority names its holder.
-	 */
-	public boolean mayBeFreeSoon() {
-		return switch (verdict()) {
-			case MASTERS_UNSETTLED, CLOCKS_DIFFER -> true;
-			case BUSY, RESERVED, SPLIT -> !this.replies.isHeldOnMajority();
-			default -> false;
-		};
 	}
 
 	/**
