@@ -364,7 +364,7 @@ final class HeldLease implements Lease {
 
 	private CompletableFuture<Void> release(boolean used) {
 		Duration minimum = used ? this.options.atLeast().minus(heldByMonotonicClock()) : Duration.ZERO;
-		return this.quorum.loop().submitRelease(() -> this.keeper.release(minimum));
+		return this.keeper.release(minimum);
 	}
 
 	/**

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.Recovering;
@@ -133,7 +134,10 @@ final class LeaseKeeper {
 				schedule(this::renew, restOfInterval(asked));
 			}
 		}).exceptionally(EventLoop::logFailure);
-		return call.decided().thenApply((decided) -> renewalDecided(call, request.lease()));
+		return call.decided()
+			.thenRun(() -> renewalDecided(call, request.lease()))
+			.exceptionally(EventLoop::logFailure)
+			.thenApply((decided) -> call.isAgreed());
 	}
 
 	// as in a round, a retry would only add to the load of masters that are late
@@ -172,7 +176,7 @@ final class LeaseKeeper {
 	}
 
 	// later refusals never end the lease: their masters may have been repaired since
-	private boolean renewalDecided(QuorumCall call, Duration requested) {
+	private void renewalDecided(QuorumCall call, Duration requested) {
 		this.lease.recordRenewal(call.isAgreed());
 		if (call.isAgreed()) {
 			this.quorum.renewalLogger().succeeded();
@@ -184,7 +188,6 @@ final class LeaseKeeper {
 		else if (call.yes() > 0) {
 			call.handleRefusals((master) -> completeMajority(master, requested));
 		}
-		return call.isAgreed();
 	}
 
 	/**
@@ -290,21 +293,29 @@ final class LeaseKeeper {
 
 	/**
 	 * Release the lock once the pending work has ended, or pass it on to the next caller
-	 * in this process. Further calls change nothing.
+	 * in this process. Any thread may call this. Further calls change nothing.
 	 * @param minimum for how long the masters must still keep the lock
 	 * @return a future that completes once the lock is passed on, retained or released,
 	 * and at most one call timeout after the pending work; immediately if a lost lease
-	 * has pending work
+	 * has pending work. It never fails.
 	 */
 	CompletableFuture<Void> release(Duration minimum) {
+		return submitRelease(() -> releaseAfterWork(minimum));
+	}
+
+	private CompletableFuture<Void> submitRelease(Supplier<CompletionStage<Void>> step) {
+		return this.quorum.loop().submitRelease(step).exceptionally(EventLoop::logFailure);
+	}
+
+	private CompletableFuture<Void> releaseAfterWork(Duration minimum) {
 		CompletableFuture<Void> work = this.pendingWork;
 		if (work.isDone()) {
 			return releaseNow(minimum);
 		}
 		Moment closed = this.quorum.clocks().now();
 		completeWithin(this.lease.remainingEvenIfClosed(), work);
-		CompletableFuture<Void> deferred = work.thenCompose((ended) -> this.quorum.loop()
-			.submitRelease(() -> releaseNow(minimum.minusNanos(this.quorum.clocks().nanoTime() - closed.nanos()))));
+		CompletableFuture<Void> deferred = work.thenCompose((ended) -> submitRelease(
+				() -> releaseNow(minimum.minusNanos(this.quorum.clocks().nanoTime() - closed.nanos()))));
 		return this.lease.isLost() ? Futures.done() : deferred;
 	}
 

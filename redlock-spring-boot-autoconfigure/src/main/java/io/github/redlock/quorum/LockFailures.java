@@ -28,6 +28,7 @@ import io.github.redlock.RedLockException;
 import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Round;
+import io.github.redlock.quorum.round.Verdict;
 import io.github.redlock.support.KeyLists;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,10 @@ final class LockFailures {
 	 * @param rounds how many rounds this caller has had itself
 	 */
 	static RedLockException gaveUp(List<String> keys, Round lost, Duration waited, int rounds, Quorum quorum) {
+		if (lost.verdict() == Verdict.ABANDONED) {
+			return new RedLockException("The request for the lock on " + KeyLists.abbreviate(keys)
+					+ " failed with an unexpected error; see the log", keys, null);
+		}
 		String tried = "after " + waited.toMillis() + " ms and " + rounds + ((rounds == 1) ? " round" : " rounds");
 		return lost.verdict().isContended() ? busyElsewhere(keys, lost, tried) : unavailable(keys, lost, tried, quorum);
 	}

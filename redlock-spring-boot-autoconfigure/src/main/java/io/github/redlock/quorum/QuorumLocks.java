@@ -381,7 +381,7 @@ public final class QuorumLocks implements AutoCloseable {
 	}
 
 	private CompletableFuture<Void> afterReleases(Runnable task) {
-		return this.loop.submitRelease(() -> Futures.done().thenRun(task));
+		return this.loop.submitRelease(() -> Futures.done().thenRun(task)).exceptionally(EventLoop::logFailure);
 	}
 
 	private void awaitEnd(List<HeldLease> leases) {

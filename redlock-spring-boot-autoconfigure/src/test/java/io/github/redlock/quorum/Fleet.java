@@ -96,13 +96,13 @@ final class Fleet {
 	}
 
 	private QuorumLocks start(String name, Clocks clocks) {
-		return start(name, clocks, new EventLoop(Runnable::run, this.time::schedule, () -> 0));
+		return start(name, clocks, new EventLoop(Runnable::run, this.time::schedule, () -> 0), QuorumObserver.NONE);
 	}
 
-	QuorumLocks start(String name, Clocks clocks, EventLoop loop) {
+	QuorumLocks start(String name, Clocks clocks, EventLoop loop, QuorumObserver observer) {
 		Quorum quorum = Quorum.of(this.servers.stream().map(PausedWorld::node).toList(), DEFAULTS, clocks, loop,
 				QuorumObserver.NONE);
-		return new QuorumLocks(quorum, name, this.random, Runnable::run, List.of(), QuorumObserver.NONE);
+		return new QuorumLocks(quorum, name, this.random, Runnable::run, List.of(), observer);
 	}
 
 	void raiseLatencyTo(Duration latency) {

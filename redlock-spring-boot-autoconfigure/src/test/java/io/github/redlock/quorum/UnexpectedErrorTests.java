@@ -17,7 +17,9 @@
 package io.github.redlock.quorum;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.IntStream;
@@ -25,6 +27,7 @@ import java.util.stream.IntStream;
 import ch.qos.logback.classic.Level;
 import io.github.redlock.Lease;
 import io.github.redlock.LogRecorder;
+import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Timer;
@@ -80,6 +83,31 @@ class UnexpectedErrorTests {
 		assertThat(scenario.locks.waiting()).isEmpty();
 	}
 
+	@Test
+	void callerDoesNotBlameTheMastersForAnErrorInItsRound() {
+		List<Throwable> failures = IntStream.rangeClosed(1, 10)
+			.mapToObj((use) -> new Scenario(Source.WALL_CLOCK, use).failureOfSingleAttempt())
+			.filter(Objects::nonNull)
+			.toList();
+		assertThat(failures).noneMatch(QuorumUnavailableException.class::isInstance)
+			.anySatisfy((failure) -> assertThat(failure).hasMessageContaining("an unexpected error"));
+	}
+
+	@Test
+	void errorAfterAScheduledRenewalIsLogged() {
+		PausedWorld world = new PausedWorld();
+		EventLoop loop = new EventLoop(Runnable::run, world::schedule, () -> 0);
+		QuorumLocks locks = new Fleet(world, FAST).start("faulty", world, loop,
+				(keys, options) -> new FailingAfterRenewal());
+		List<String> causes = new ArrayList<>();
+		try (LogRecorder recorder = LogRecorder.of(EventLoop.class, Level.WARN,
+				(entry) -> causes.add(entry.getThrowableProxy().getMessage()))) {
+			locks.acquireAsync(KEYS, OPTIONS);
+			world.run(OPTIONS.lease().dividedBy(2));
+		}
+		assertThat(causes).containsExactly("expected");
+	}
+
 	enum Source {
 
 		WALL_CLOCK, MONOTONIC_CLOCK, SCHEDULING, CANCELLATION
@@ -89,6 +117,20 @@ class UnexpectedErrorTests {
 	enum Outage {
 
 		STALL, LOST_REQUESTS
+
+	}
+
+	private static final class FailingAfterRenewal implements QuorumObserver.Acquiring, QuorumObserver.Holding {
+
+		@Override
+		public QuorumObserver.Holding acquired(Lease lease, int rounds) {
+			return this;
+		}
+
+		@Override
+		public void renewed(boolean succeeded) {
+			throw new InternalError("expected");
+		}
 
 	}
 
@@ -102,7 +144,8 @@ class UnexpectedErrorTests {
 
 		private final Fleet fleet = new Fleet(this.world, FAST, FAST, FAST);
 
-		private final QuorumLocks locks = this.fleet.start("faulty", this, new EventLoop(this::runTurn, this, () -> 0));
+		private final QuorumLocks locks = this.fleet.start("faulty", this, new EventLoop(this::runTurn, this, () -> 0),
+				QuorumObserver.NONE);
 
 		private final QuorumLocks other = this.fleet.start(1).get(0);
 
@@ -111,6 +154,8 @@ class UnexpectedErrorTests {
 		private final int failingUse;
 
 		private final Error error = new InternalError("expected");
+
+		private final List<CompletableFuture<Void>> releases = new ArrayList<>();
 
 		private List<CompletableFuture<Lease>> callers = List.of();
 
@@ -158,12 +203,20 @@ class UnexpectedErrorTests {
 			return this;
 		}
 
+		@Nullable Throwable failureOfSingleAttempt() {
+			this.world.run(Duration.ofMillis(10));
+			this.armed = true;
+			CompletableFuture<Lease> attempt = this.locks.acquireAsync(KEYS, OPTIONS.withWaitFor(Duration.ZERO));
+			this.world.run(Duration.ofMillis(10));
+			assertThat(attempt).isDone();
+			return attempt.handle((lease, failure) -> failure).join();
+		}
+
 		private CompletableFuture<Lease> holdFor(int millis) {
 			return this.locks.acquireAsync(KEYS, OPTIONS).whenComplete((lease, failure) -> {
 				record(failure);
 				if (lease != null) {
-					this.world.schedule(() -> lease.closeAsync().whenComplete((closed, ex) -> record(ex)),
-							Duration.ofMillis(millis));
+					this.world.schedule(() -> this.releases.add(lease.closeAsync()), Duration.ofMillis(millis));
 				}
 			});
 		}
@@ -177,6 +230,9 @@ class UnexpectedErrorTests {
 			softly.assertThat(this.reported).as("reported: %s", place).isTrue();
 			softly.assertThat(this.callers).as("callers: %s", place).allMatch(CompletableFuture::isDone);
 			softly.assertThat(this.impatient).as("impatient caller: %s", place).isCompletedExceptionally();
+			softly.assertThat(this.releases)
+				.as("releases: %s", place)
+				.noneMatch(CompletableFuture::isCompletedExceptionally);
 			softly.assertThat(this.locks.held()).as("held: %s", place).isEmpty();
 			CompletableFuture<Lease> later = this.locks.acquireAsync(KEYS, OPTIONS);
 			this.world.run(Duration.ofSeconds(1));
