@@ -101,7 +101,7 @@
 							<goal>test</goal>
 						</goals>
 						<configuration>
-							<argLine>-javaagent:${org.aspectj:aspectjweaver:jar}</argLine>
+							<argLine>${test.jvm} -javaagent:${org.aspectj:aspectjweaver:jar}</argLine>
 						</configuration>
 					</execution>
 				</executions>

@@ -67,6 +67,8 @@
 				<artifactId>kotlin-maven-plugin</artifactId>
 				<version>${kotlin.version}</version>
 				<configuration>
+					<!-- it would outlive the build, and starts slowly -->
+					<useDaemon>false</useDaemon>
 					<jvmTarget>${java.version}</jvmTarget>
 					<args>
 						<arg>-java-parameters</arg>
