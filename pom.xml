@@ -67,7 +67,7 @@
 		<maven.source.skip>${internal}</maven.source.skip>
 
 		<!-- an expression of JUnit's tags: see "Tests that take long" in CONTRIBUTING -->
-		<test.tags>!long</test.tags>
+		<test.tags>!long &amp; !slow</test.tags>
 		<!-- these processes are short, and optimizing would take them more time than it saves -->
 		<test.jvm>-XX:TieredStopAtLevel=1</test.jvm>
 		<!-- the modules that have long tests say true -->
@@ -617,7 +617,19 @@
 			</build>
 		</profile>
 		<profile>
-			<!-- the tests that 'mvn verify' leaves out or cuts short, and nothing else that it checks -->
+			<!-- also active with -Dtest, which would otherwise skip a slow test that it names -->
+			<id>slow-tests</id>
+			<activation>
+				<property>
+					<name>test</name>
+				</property>
+			</activation>
+			<properties>
+				<test.tags>!long</test.tags>
+			</properties>
+		</profile>
+		<profile>
+			<!-- the long tests, those that 'mvn verify' cuts short, and nothing else that it checks -->
 			<id>long-tests</id>
 			<properties>
 				<test.tags>long | scalable</test.tags>

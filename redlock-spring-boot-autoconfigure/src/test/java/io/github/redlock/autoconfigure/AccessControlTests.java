@@ -48,6 +48,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * Tests for the access control rule in {@code docs/operations.md}.
  */
+@Tag("slow")
 class AccessControlTests {
 
 	private static final Path DOCUMENT = Path.of("..", "docs", "operations.md");

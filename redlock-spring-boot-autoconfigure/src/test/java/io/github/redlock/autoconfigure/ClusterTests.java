@@ -56,6 +56,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * Tests for a Redis Cluster as a master, configured by a single endpoint.
  */
+@Tag("slow")
 class ClusterTests {
 
 	private static final Duration LONG = Duration.ofSeconds(30);

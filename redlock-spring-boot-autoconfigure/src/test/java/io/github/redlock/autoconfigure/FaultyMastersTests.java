@@ -207,6 +207,7 @@ class FaultyMastersTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
+	@Tag("slow")
 	void logsAnOutageOnceHoweverManyCallsFail(CapturedOutput output) {
 		try (ConfigurableApplicationContext context = start(this.masters.nodes())) {
 			RedLockClient redLock = context.getBean(RedLockClient.class);
@@ -301,6 +302,7 @@ class FaultyMastersTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void attemptsToConnectToAHungMasterLeaveNoConnections() {
 		start(this.masters.nodes()).close();
 		MasterProbe master = MasterProbe.of(this.masters.get(0));

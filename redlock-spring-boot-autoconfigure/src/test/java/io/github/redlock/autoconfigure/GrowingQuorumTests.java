@@ -25,6 +25,7 @@ import io.github.redlock.Lease;
 import io.github.redlock.RedLockClient;
 import io.github.redlock.test.EmbeddedRedLock;
 import io.github.redlock.test.RedisMasters;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.WebApplicationType;
@@ -38,6 +39,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests for growing from one server to three as described in {@code docs/operations.md}.
  */
 @EmbeddedRedLock
+@Tag("slow")
 class GrowingQuorumTests {
 
 	private static final int TRIES = 20;

@@ -24,6 +24,7 @@ import io.github.redlock.RedLockClient;
 import io.github.redlock.test.RedisMaster;
 import io.github.redlock.test.RedisMasters;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +38,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 /**
  * Tests for masters without data while another one is out of memory.
  */
+@Tag("slow")
 class InstallationTests {
 
 	private static final Duration QUARANTINE = Duration.ofSeconds(3);

@@ -26,6 +26,7 @@ import java.util.stream.StreamSupport;
 import io.github.redlock.Lease;
 import io.github.redlock.RedLockClient;
 import io.github.redlock.test.RedisMasters;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
@@ -39,6 +40,7 @@ import static org.awaitility.Awaitility.await;
  * Tests for masters with IPv6 addresses, if the machine supports them.
  */
 @EnabledIf(value = "isAvailable", disabledReason = "this machine has no address ::1")
+@Tag("slow")
 class Ipv6Tests {
 
 	private static final String LOOPBACK = "::1";

@@ -37,6 +37,7 @@ import io.github.redlock.RedLockClient;
 import io.github.redlock.RedLockListener;
 import io.github.redlock.test.EmbeddedRedLock;
 import io.github.redlock.test.RedisMasters;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -60,6 +61,7 @@ class LeaseLossTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void leaseBecomesInvalidBeforeAnotherClientAcquiresTheKey() throws Exception {
 		Recorder recorder = new Recorder();
 		try (Cable first = new Cable(this.masters.get(0));

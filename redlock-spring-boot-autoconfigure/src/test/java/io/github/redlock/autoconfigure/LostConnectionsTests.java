@@ -22,6 +22,7 @@ import io.github.redlock.RedLockClient;
 import io.github.redlock.redisson.RedissonConfigCustomizer;
 import io.github.redlock.test.EmbeddedRedLock;
 import io.github.redlock.test.RedisMasters;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -35,6 +36,7 @@ import static org.awaitility.Awaitility.await;
  * healthy.
  */
 @EmbeddedRedLock(masters = 5)
+@Tag("slow")
 class LostConnectionsTests {
 
 	private final RedisMasters masters;

@@ -33,6 +33,7 @@ import io.github.redlock.quorum.master.MasterStatus;
 import io.github.redlock.quorum.master.MasterStatus.Condition;
 import io.github.redlock.test.RedisMaster;
 import io.github.redlock.test.RedisMasters;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -52,6 +53,7 @@ import static org.awaitility.Awaitility.await;
  * it ends, and not otherwise.
  */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class MasterErrorsTests {
 
 	private static final List<Refusal> REFUSALS = List.of(Refusal.values());

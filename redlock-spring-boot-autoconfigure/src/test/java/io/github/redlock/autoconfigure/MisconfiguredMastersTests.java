@@ -30,6 +30,7 @@ import io.github.redlock.RedLockClient;
 import io.github.redlock.test.RedisMaster;
 import io.github.redlock.test.RedisMasters;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +53,7 @@ import static org.awaitility.Awaitility.await;
  * Tests for the messages about addresses that cannot be masters.
  */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class MisconfiguredMastersTests {
 
 	@Test

@@ -24,6 +24,7 @@ import io.github.redlock.test.EmbeddedRedLock;
 import io.github.redlock.test.RedisMaster;
 import io.github.redlock.test.RedisMasters;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ import static org.awaitility.Awaitility.await;
  */
 @EmbeddedRedLock(masters = 3)
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class RefusingMasterTests {
 
 	private static final int LOCKS = 400;

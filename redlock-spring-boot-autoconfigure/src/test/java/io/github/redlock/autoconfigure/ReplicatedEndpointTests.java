@@ -30,6 +30,7 @@ import io.github.redlock.test.RedisMaster;
 import io.github.redlock.test.RedisMasters;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.WebApplicationType;
@@ -43,6 +44,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * Tests for a primary with replicas behind one address, as in many managed services.
  */
+@Tag("slow")
 class ReplicatedEndpointTests {
 
 	private static final Duration LONG = Duration.ofSeconds(30);

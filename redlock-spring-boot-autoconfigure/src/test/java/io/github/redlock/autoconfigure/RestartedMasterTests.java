@@ -27,6 +27,7 @@ import java.util.function.Consumer;
 import io.github.redlock.RedLockClient;
 import io.github.redlock.test.RedisMaster;
 import io.github.redlock.test.RedisMasters;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -38,6 +39,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * Tests for the quarantine of a master that was restarted with or without its data.
  */
+@Tag("slow")
 class RestartedMasterTests {
 
 	private static final Duration QUARANTINE = Duration.ofSeconds(3);

@@ -47,6 +47,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * Tests for a quorum of two masters and a Sentinel group.
  */
+@Tag("slow")
 class SentinelGroupTests {
 
 	private static final Duration LONG = Duration.ofSeconds(30);

@@ -37,6 +37,7 @@ import io.github.redlock.test.EmbeddedRedLock;
 import io.github.redlock.test.RedisMasters;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -133,6 +134,7 @@ class ShutdownTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void releasesHoweverManyLeasesWereJustClosed() {
 		TestApplication application = new TestApplication(this.masters.nodes());
 		// on a busy machine, renewals would leave no time for the last acquisitions

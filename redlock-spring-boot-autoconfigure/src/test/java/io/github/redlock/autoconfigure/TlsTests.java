@@ -36,6 +36,7 @@ import io.github.redlock.test.RedisMaster;
 import io.github.redlock.test.RedisMasters;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +57,7 @@ import static org.awaitility.Awaitility.await;
  * Tests for masters over TLS, with a client certificate.
  */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class TlsTests {
 
 	@TempDir

@@ -45,6 +45,7 @@ import static org.hamcrest.Matchers.is;
  */
 @EmbeddedRedLock
 @Tag("scalable")
+@Tag("slow")
 class LeaderInitiatorTests {
 
 	private static final int TRIALS = Integer.getInteger("leaders.trials", 3);

@@ -40,6 +40,7 @@ import io.github.redlock.test.EmbeddedRedLock;
 import io.github.redlock.test.RedisMaster;
 import io.github.redlock.test.RedisMasters;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -193,6 +194,7 @@ class RedLockRegistryTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void expiresUnlessItIsRenewed() throws Exception {
 		RedLockRegistry expiring = new RedLockRegistry(client(), this.registryKey, Duration.ofSeconds(3));
 		Lock lock = expiring.obtain("7");

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import io.github.redlock.Lease;
 import io.github.redlock.quorum.time.Durations;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,6 +34,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Tests for one of three masters that keeps answering, but never properly.
  */
+@Tag("slow")
 class ErraticMasterTests {
 
 	private static final LockOptions ONCE = new LockOptions(PausedWorld.LEASE, Duration.ZERO);

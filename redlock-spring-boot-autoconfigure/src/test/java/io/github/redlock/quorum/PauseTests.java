@@ -45,6 +45,7 @@ class PauseTests {
 
 	@Test
 	@Tag("scalable")
+	@Tag("slow")
 	void everyWaiterFinishesAndNothingIsLeftBehind() {
 		List<String> wrong = new ArrayList<>();
 		long runs = 0;

@@ -53,6 +53,7 @@ import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -116,6 +117,7 @@ class QueueTests implements InvocationHandler, Clocks {
 	private String lastOwner = "";
 
 	@Test
+	@Tag("slow")
 	void allWaitersFailIfAPauseOutlastsTheirWaitTime() {
 		QuorumLocks locks = locks(Runnable::run);
 		List<CompletableFuture<Lease>> waiting = new ArrayList<>();
@@ -364,6 +366,7 @@ class QueueTests implements InvocationHandler, Clocks {
 	}
 
 	@Test
+	@Tag("slow")
 	void returnsNoLeaseAfterTheShutdownEvenIfTheEventLoopIsLate() {
 		this.granting = true;
 		QuorumLocks locks = locks(Runnable::run);

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.Lease;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,6 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests for more processes than the masters can answer within one node timeout. Their
  * retries must not keep the masters overloaded.
  */
+@Tag("slow")
 class RetryStormTests {
 
 	private static final Duration SLOW = Duration.ofMillis(1);

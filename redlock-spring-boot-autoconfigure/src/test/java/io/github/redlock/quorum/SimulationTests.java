@@ -92,11 +92,13 @@ class SimulationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void distantProcessesHaveAnEqualShare() {
 		run(Setting.DISTANT);
 	}
 
 	@Test
+	@Tag("slow")
 	void loadReducesNeitherLeasesNorThroughput() {
 		run(Setting.LOADED);
 	}

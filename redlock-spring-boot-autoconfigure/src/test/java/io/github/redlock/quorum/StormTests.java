@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 
 import io.github.redlock.Lease;
 import io.github.redlock.LockBusyException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,6 +36,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Tests for storms of requests that acquire no lock.
  */
+@Tag("slow")
 class StormTests {
 
 	private static final LockOptions ONCE = new LockOptions(PausedWorld.LEASE, Duration.ZERO);

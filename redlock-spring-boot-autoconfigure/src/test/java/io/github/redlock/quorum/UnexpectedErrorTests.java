@@ -35,6 +35,7 @@ import io.github.redlock.support.Futures;
 import org.assertj.core.api.SoftAssertions;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -47,6 +48,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  * blocks neither a caller nor its key. A scenario is repeated with the error at each use
  * of a clock or of the timer.
  */
+@Tag("slow")
 class UnexpectedErrorTests {
 
 	private static final Duration FAST = Duration.ofNanos(10_000);

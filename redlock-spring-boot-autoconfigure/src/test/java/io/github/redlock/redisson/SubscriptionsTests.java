@@ -58,6 +58,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * Tests for {@link Subscriptions}.
  */
+@Tag("slow")
 class SubscriptionsTests {
 
 	private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);

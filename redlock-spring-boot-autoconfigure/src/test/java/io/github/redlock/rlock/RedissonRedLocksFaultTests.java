@@ -33,6 +33,7 @@ import io.github.redlock.test.RedisMaster;
 import io.github.redlock.test.RedisMasters;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.redisson.api.RLock;
@@ -59,6 +60,7 @@ import static org.awaitility.Awaitility.await;
 @ImportAutoConfiguration
 @EmbeddedRedLock(masters = 5)
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class RedissonRedLocksFaultTests {
 
 	/** Redisson waits longer than that for a single master that hangs. */

@@ -31,6 +31,7 @@ import io.github.redlock.RedLockException;
 import io.github.redlock.autoconfigure.MasterProbe;
 import io.github.redlock.test.RedisMaster;
 import io.github.redlock.test.RedisMasters;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -118,6 +119,7 @@ class RenewalTests extends TwoInstances {
 	}
 
 	@Test
+	@Tag("slow")
 	void reportsALateRenewalInEachOutageBeforeTheLeaseIsLost(CapturedOutput output) {
 		try (Instance instance = Instance.start(this.masters.nodes());
 				Lease lease = instance.lock(this.key).lease(Duration.ofSeconds(8)).acquire()) {
@@ -222,6 +224,7 @@ class RenewalTests extends TwoInstances {
 	}
 
 	@Test
+	@Tag("slow")
 	void doesNotFloodTheOtherMastersIfAMajorityHangs() {
 		try (Lease lease = this.one.lock(this.key).lease(Duration.ofSeconds(12)).acquire()) {
 			IntStream.range(0, 3).mapToObj(this.masters::get).forEach(RedisMaster::hang);

@@ -87,6 +87,7 @@ class RestartTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void quarantineOfAMasterAppliesToAllInstances() {
 		try (RedisMasters masters = RedisMasters.start(3); Instance early = instance(masters, 5)) {
 			early.lock("warm").acquire().close();
@@ -149,6 +150,7 @@ class RestartTests {
 	@ParameterizedTest
 	@ValueSource(
 			strings = { "ACL SETUSER default -@scripting", "CONFIG SET requirepass changed", "REPLICAOF 127.0.0.1 1" })
+	@Tag("slow")
 	void emptyMastersDoNotVoteWhileAnotherOneAnswersWithErrors(String command) throws Exception {
 		try (RedisMasters masters = RedisMasters.start(3);
 				HolderProcess holder = HolderProcess.start(masters.nodes(), "key", Duration.ofSeconds(10))) {
@@ -212,6 +214,7 @@ class RestartTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void nextMasterCanLoseItsDataOnceTheFormerOneVotesAgain() {
 		try (RedisMasters masters = RedisMasters.start(3); Instance instance = instance(masters, 3)) {
 			for (int i = 0; i < 20; i++) {

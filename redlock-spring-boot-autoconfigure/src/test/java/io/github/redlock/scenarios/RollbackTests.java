@@ -27,6 +27,7 @@ import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.RedLockException;
 import io.github.redlock.test.RedisMaster;
 import io.github.redlock.test.RedisMasters;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -109,6 +110,7 @@ class RollbackTests extends TwoInstances {
 	}
 
 	@Test
+	@Tag("slow")
 	void undoesAnAcquireThatIsExecutedLongAfterTheLease() throws Exception {
 		this.masters.get(0).hang();
 		try (Lease lease = this.one.lock(this.key).lease(Duration.ofSeconds(4)).renew(false).acquire()) {

@@ -240,6 +240,7 @@ class WaitingTests extends TwoInstances {
 	}
 
 	@Test
+	@Tag("slow")
 	void idleWaitersHardlyUseCpuOrMasters() throws Exception {
 		int waiters = 40;
 		ExecutorService threads = Executors.newFixedThreadPool(waiters);

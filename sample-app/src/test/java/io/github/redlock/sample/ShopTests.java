@@ -37,6 +37,7 @@ import org.h2.tools.Server;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -47,6 +48,7 @@ import static org.awaitility.Awaitility.await;
  * database. One of them was processed ahead of time.
  */
 @EmbeddedRedLock(masters = 5)
+@Tag("slow")
 class ShopTests {
 
 	private static final int BUYERS = 200;

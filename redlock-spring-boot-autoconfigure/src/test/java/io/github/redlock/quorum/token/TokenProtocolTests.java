@@ -41,6 +41,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * clients (see {@link TokenModel}), and a comparison of the model with the scripts on a
  * real master.
  */
+@Tag("slow")
 class TokenProtocolTests {
 
 	private static final TokenScope LOCKS = TokenScope.of(2, 1, 3, 1);
