@@ -617,7 +617,7 @@
 			</build>
 		</profile>
 		<profile>
-			<!-- also active with -Dtest, which would otherwise skip a slow test that it names -->
+			<!-- also active with -Dtest, which would otherwise skip a slow test that it names; long-tests must follow, to override it -->
 			<id>slow-tests</id>
 			<activation>
 				<property>

@@ -48,7 +48,6 @@ import static org.awaitility.Awaitility.await;
  * database. One of them was processed ahead of time.
  */
 @EmbeddedRedLock(masters = 5)
-@Tag("slow")
 class ShopTests {
 
 	private static final int BUYERS = 200;
@@ -138,6 +137,7 @@ class ShopTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void sellsWithTwoOfFiveMastersKilledRefusesWithThreeAndSellsAgain() {
 		post(0, "/products/pen/stock?quantity=" + STOCK);
 		this.masters.get(0).kill();
