@@ -109,6 +109,10 @@ final class Fleet {
 		this.latency = latency;
 	}
 
+	void addLatency(int master, Duration latency) {
+		this.servers.get(master).addedLatency = latency;
+	}
+
 	void stallMasters(Duration length) {
 		this.servers.forEach(
 				(server) -> server.busyUntil = Math.max(server.busyUntil, this.time.nanoTime()) + length.toNanos());
@@ -156,6 +160,8 @@ final class Fleet {
 		private final LockTable table = new LockTable(Fleet.this.time::wallMicros, this::publish);
 
 		private final Duration timePerScript;
+
+		private Duration addedLatency = Duration.ZERO;
 
 		private long busyUntil;
 
@@ -217,20 +223,24 @@ final class Fleet {
 				return new CompletableFuture<>();
 			}
 			PausedWorld time = Fleet.this.time;
-			long arrival = time.nanoTime() + Fleet.this.latency.toNanos();
+			long arrival = time.nanoTime() + latency().toNanos();
 			this.busyUntil = Math.max(this.busyUntil, arrival) + Fleet.this.random.nextLong(2 * meanTime.toNanos());
 			CompletableFuture<Object> answer = new CompletableFuture<>();
 			time.schedule(() -> {
 				Object reply = request.get();
-				time.schedule(() -> answer.complete(reply), Fleet.this.latency);
+				time.schedule(() -> answer.complete(reply), latency());
 			}, Duration.ofNanos(this.busyUntil - time.nanoTime()));
 			return answer;
+		}
+
+		private Duration latency() {
+			return Fleet.this.latency.plus(this.addedLatency);
 		}
 
 		private void publish(String key, String process, int ahead) {
 			ObjIntConsumer<String> subscriber = this.subscribers.get(process);
 			if (subscriber != null) {
-				Fleet.this.time.schedule(() -> subscriber.accept(key, ahead), Fleet.this.latency);
+				Fleet.this.time.schedule(() -> subscriber.accept(key, ahead), latency());
 			}
 		}
 
