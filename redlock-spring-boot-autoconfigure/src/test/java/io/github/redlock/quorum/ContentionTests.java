@@ -243,6 +243,19 @@ class ContentionTests {
 		assertThat(lease).succeedsWithin(Duration.ZERO);
 	}
 
+	@Test
+	void waiterOutlastsAnOrphanedLockIfTheDecidingMasterAnswersTooLate() {
+		this.world.addFastMasters();
+		this.world.orphanLock("a");
+		delayMaster(Duration.ofMillis(60));
+		CompletableFuture<Lease> waiter = laterProcess().acquireAsync(List.of("a"),
+				PATIENT.withWaitFor(Duration.ofMinutes(2)));
+		this.world.run(Duration.ofSeconds(59));
+		assertThat(waiter).isNotDone();
+		this.world.run(Duration.ofMillis(1100));
+		assertThat(waiter).succeedsWithin(Duration.ZERO);
+	}
+
 	@ParameterizedTest
 	@ValueSource(ints = { 1, 2, 5 })
 	void singleAttemptOutlastsAnOrphanedLockAndCrashedProcessesOnASlowMaster(int crashed) {
