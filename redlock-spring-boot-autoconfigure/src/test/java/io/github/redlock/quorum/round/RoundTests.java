@@ -36,6 +36,7 @@ import io.github.redlock.quorum.QuorumObserver;
 import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
+import io.github.redlock.quorum.master.AcquireReply.Reserved;
 import io.github.redlock.quorum.master.ErrorReplyException;
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.LockRequest;
@@ -435,6 +436,16 @@ class RoundTests implements Clocks {
 	@Test
 	void lockThatWasLeftOnOneMasterCostsASingleAttemptNoFurtherRound() {
 		CompletableFuture<Lease> attempt = singleAttempt(List.of(heldBy("crashed"), heldBy("one"), this.master));
+		this.master.acquired.complete(heldBy("one").acquired.join());
+		assertThat(attempt).failsWithin(Duration.ZERO)
+			.withThrowableThat()
+			.withMessageContainingAll("is held by one", "1 round");
+	}
+
+	@Test
+	void singleAttemptLearnsTheHolderOfABareMajorityWhileAnotherProcessWaits() {
+		RecordingMaster reserving = RecordingMaster.answering(new Reserved(Duration.ofSeconds(1), 1, QueueState.NONE));
+		CompletableFuture<Lease> attempt = singleAttempt(List.of(reserving, heldBy("one"), this.master));
 		this.master.acquired.complete(heldBy("one").acquired.join());
 		assertThat(attempt).failsWithin(Duration.ZERO)
 			.withThrowableThat()
