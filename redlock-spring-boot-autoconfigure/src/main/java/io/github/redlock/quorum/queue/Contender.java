@@ -153,6 +153,7 @@ public final class Contender {
 
 	private Round newRound() {
 		long largestToken = (this.round != null) ? this.round.replies().max(AcquireReply::token) : 0;
+		// tokens count microseconds, so a range in every round could outrun the clock
 		LockRequest request = newRequest(this.caller.expectsBatch() ? Grant.MAX_BATCH_SIZE : 1);
 		return Round.above(largestToken, this.quorum, request, this.retries.splitTimeout(stepTimeout()),
 				this.caller.timeLeft());
