@@ -28,6 +28,7 @@ import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.queue.CallerQueues;
 import io.github.redlock.quorum.queue.Contender;
 import io.github.redlock.quorum.round.Grant;
+import io.github.redlock.quorum.round.LostRound;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Round;
 import io.github.redlock.quorum.time.EventLoop;
@@ -82,7 +83,7 @@ final class Acquisition implements Contender.Caller {
 	private boolean queuedLocally;
 
 	/** What the callers behind this one report if they time out; none after a win. */
-	private @Nullable Round lossToReport;
+	private @Nullable LostRound lossToReport;
 
 	/** Whether the caller no longer waits. A holder stays in the queues. */
 	private boolean doneWaiting;
@@ -117,7 +118,7 @@ final class Acquisition implements Contender.Caller {
 		return this.held;
 	}
 
-	@Nullable Round lossToReport() {
+	@Nullable LostRound lossToReport() {
 		return this.lossToReport;
 	}
 
@@ -182,7 +183,7 @@ final class Acquisition implements Contender.Caller {
 			// one of them is queued for another key, so waiting might block a free one
 			return Futures.done();
 		}
-		Round lost = this.context.lostRoundOn(this.keys).orElse(null);
+		LostRound lost = this.context.lostRoundOn(this.keys).orElse(null);
 		if (lost != null) {
 			return lost.holderResolved();
 		}
@@ -220,7 +221,7 @@ final class Acquisition implements Contender.Caller {
 	}
 
 	@Override
-	public void roundLost(Round lost) {
+	public void roundLost(LostRound lost) {
 		this.lossToReport = lost;
 		if (!this.explained.isDone() && timeLeft().compareTo(Duration.ZERO) > 0) {
 			lost.holderResolved().thenRun(() -> this.explained.complete(null));
@@ -228,7 +229,7 @@ final class Acquisition implements Contender.Caller {
 	}
 
 	@Override
-	public void giveUp(Round lost) {
+	public void giveUp(LostRound lost) {
 		RedLockException failure = LockFailures.gaveUp(this.keys, lost, elapsed(), this.contender.rounds(),
 				this.quorum);
 		if (lost.verdict().isWithoutQuorum()) {
@@ -297,7 +298,7 @@ final class Acquisition implements Contender.Caller {
 	void leaveLocalQueues() {
 		for (Acquisition next : this.context.callers().leave(this)) {
 			// others may time out before the first round of the next caller is decided
-			if (this.lossToReport != null && this.lossToReport.lossAppliesTo(new HashSet<>(next.keys))) {
+			if (this.lossToReport != null && this.lossToReport.appliesTo(new HashSet<>(next.keys))) {
 				next.lossToReport = this.lossToReport;
 			}
 			next.queueTimeout.cancel();

@@ -31,8 +31,8 @@ import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.queue.Announcements;
 import io.github.redlock.quorum.queue.CallerQueues;
 import io.github.redlock.quorum.queue.Tickets;
+import io.github.redlock.quorum.round.LostRound;
 import io.github.redlock.quorum.round.Quorum;
-import io.github.redlock.quorum.round.Round;
 import io.github.redlock.quorum.time.Durations;
 import org.jspecify.annotations.Nullable;
 
@@ -80,11 +80,11 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 	 * Return a round that explains why keys cannot be acquired. Only the first caller of
 	 * a key asks the masters, so it alone knows of a holder or an outage.
 	 */
-	Optional<Round> lostRoundOn(List<String> keys) {
+	Optional<LostRound> lostRoundOn(List<String> keys) {
 		Set<String> requested = new HashSet<>(keys);
 		return firstCallers(keys).map(Acquisition::lossToReport)
 			.filter(Objects::nonNull)
-			.filter((lost) -> lost.lossAppliesTo(requested))
+			.filter((lost) -> lost.appliesTo(requested))
 			.findFirst();
 	}
 

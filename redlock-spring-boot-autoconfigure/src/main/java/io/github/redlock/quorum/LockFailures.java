@@ -26,8 +26,8 @@ import io.github.redlock.LockBusyException;
 import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.RedLockException;
 import io.github.redlock.quorum.master.AcquireReply.Busy;
+import io.github.redlock.quorum.round.LostRound;
 import io.github.redlock.quorum.round.Quorum;
-import io.github.redlock.quorum.round.Round;
 import io.github.redlock.quorum.round.Verdict;
 import io.github.redlock.support.KeyLists;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +54,7 @@ final class LockFailures {
 	 * Report a lost round, which may be that of another caller for the same keys.
 	 * @param rounds how many rounds this caller has had itself
 	 */
-	static RedLockException gaveUp(List<String> keys, Round lost, Duration waited, int rounds, Quorum quorum) {
+	static RedLockException gaveUp(List<String> keys, LostRound lost, Duration waited, int rounds, Quorum quorum) {
 		if (lost.verdict() == Verdict.ABANDONED) {
 			return new RedLockException("The request for the lock on " + KeyLists.abbreviate(keys)
 					+ " failed with an unexpected error; see the log", keys, null);
@@ -63,7 +63,7 @@ final class LockFailures {
 		return lost.verdict().isContended() ? busyElsewhere(keys, lost, tried) : unavailable(keys, lost, tried, quorum);
 	}
 
-	private static LockBusyException busyElsewhere(List<String> keys, Round lost, String tried) {
+	private static LockBusyException busyElsewhere(List<String> keys, LostRound lost, String tried) {
 		Busy holder = lost.holder();
 		if (holder != null) {
 			String message = "The lock on %s is %s; other instances waiting: %d; gave up %s"
@@ -75,7 +75,8 @@ final class LockFailures {
 				null, null, lost.replies().longestQueue());
 	}
 
-	private static QuorumUnavailableException unavailable(List<String> keys, Round lost, String tried, Quorum quorum) {
+	private static QuorumUnavailableException unavailable(List<String> keys, LostRound lost, String tried,
+			Quorum quorum) {
 		String required = quorum.majority() + " of " + quorum.size();
 		String reason = switch (lost.verdict()) {
 			case TOO_LATE -> "The lock on " + KeyLists.abbreviate(keys) + " was granted too late: the lease of "

@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.github.redlock.quorum.master.AcquireReply.Busy;
-import io.github.redlock.quorum.round.Round;
+import io.github.redlock.quorum.round.LostRound;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +42,7 @@ public record LockWaiter(@Nullable String name, List<String> keys, Duration sinc
 		@Nullable Duration remaining, @Nullable Integer othersWaiting) {
 
 	static LockWaiter of(@Nullable String name, List<String> keys, Duration since, AcquisitionContext context) {
-		Busy holder = context.lostRoundOn(keys).map(Round::holder).orElse(null);
+		Busy holder = context.lostRoundOn(keys).map(LostRound::holder).orElse(null);
 		if (holder != null) {
 			return new LockWaiter(name, keys, since, holder.instance(), holder.remaining(), holder.queue().others());
 		}

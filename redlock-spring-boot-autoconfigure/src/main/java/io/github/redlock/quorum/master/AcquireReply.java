@@ -153,10 +153,17 @@ public sealed interface AcquireReply {
 	 */
 	record Reserved(@Nullable Duration remaining, long token, QueueState queue) implements AcquireReply {
 
+		/**
+		 * Return whether that process waits for further keys.
+		 */
+		public boolean isBlocked() {
+			return this.remaining == null;
+		}
+
 		@Override
 		public String toString() {
 			return "reserved for another process that has been waiting for longer"
-					+ ((this.remaining != null) ? "" : ", and needs further keys");
+					+ (isBlocked() ? ", and needs further keys" : "");
 		}
 
 	}

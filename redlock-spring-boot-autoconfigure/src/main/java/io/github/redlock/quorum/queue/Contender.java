@@ -24,6 +24,7 @@ import java.util.random.RandomGenerator;
 import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.round.Grant;
+import io.github.redlock.quorum.round.LostRound;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Round;
 import io.github.redlock.quorum.round.RoundLimiter.WaitingRound;
@@ -96,7 +97,8 @@ public final class Contender {
 
 	// the limiter orders by time: a poll counts from now, or old waiters starve new ones
 	private void awaitLimiter() {
-		boolean poll = this.round != null && this.retries.isPollAfter(this.round);
+		LostRound lost = ownLostRound();
+		boolean poll = lost != null && this.retries.isPollAfter(lost);
 		long since = poll ? this.quorum.clocks().nanoTime() : this.caller.startNanos();
 		this.waitingRound = this.quorum.limiter()
 			.begin(since, this::beginRound, stepTimeout(), () -> this.caller.runOrFail(this::limiterTimedOut));
@@ -109,8 +111,9 @@ public final class Contender {
 	}
 
 	private void limiterTimedOut() {
-		if (this.round != null && showsHolderOrFault(this.round)) {
-			this.caller.giveUp(this.round);
+		LostRound lost = ownLostRound();
+		if (lost != null && showsHolderOrFault(lost)) {
+			this.caller.giveUp(lost);
 		}
 		else {
 			// a reservation or a split vote must not make a free lock look busy
@@ -118,7 +121,7 @@ public final class Contender {
 		}
 	}
 
-	private static boolean showsHolderOrFault(Round lost) {
+	private static boolean showsHolderOrFault(LostRound lost) {
 		return lost.isProbablyTaken() || !lost.verdict().isContended();
 	}
 
@@ -137,9 +140,9 @@ public final class Contender {
 			this.retries.roundBegins();
 			Round next = newRound();
 			this.round = next;
-			next.overdue().thenRun(() -> {
-				ended.complete(Verdict.NO_QUORUM);
-				this.caller.roundLost(next);
+			next.overdue().thenAccept((lost) -> {
+				ended.complete(lost.verdict());
+				this.caller.roundLost(lost);
 			}).exceptionally(EventLoop::logFailure);
 			next.begin().thenAccept((verdict) -> {
 				// first, so that the next round can share a message with what follows
@@ -174,28 +177,29 @@ public final class Contender {
 		if (this.caller.isDoneWaiting()) {
 			return;
 		}
-		if (decided.verdict() == Verdict.WON) {
+		LostRound lost = decided.lost();
+		if (lost == null) {
 			this.quorum.acquisitionLogger().succeeded();
 			this.quorum.renewalLogger().succeeded();
 			this.caller.succeed(Grant.first(decided, this.quorum.clocks().now()));
 			return;
 		}
-		this.caller.roundLost(decided);
+		this.caller.roundLost(lost);
 		Duration timeLeft = this.caller.timeLeft();
 		if (timeLeft.compareTo(Duration.ZERO) > 0) {
-			this.retries.retry(decided, timeLeft);
+			this.retries.retry(lost, timeLeft);
 		}
-		else if (decided.verdict() == Verdict.BUSY) {
+		else if (lost.verdict() == Verdict.BUSY) {
 			// a missing reply may confirm the holder, which makes extra rounds pointless
-			decided.holderResolved().thenRun(() -> this.caller.runOrFail(() -> extraRoundOrGiveUp(decided)));
+			lost.holderResolved().thenRun(() -> this.caller.runOrFail(() -> extraRoundOrGiveUp(lost)));
 		}
 		else {
 			// the queues may resolve a split vote before a slow master replies
-			extraRoundOrGiveUp(decided);
+			extraRoundOrGiveUp(lost);
 		}
 	}
 
-	private void extraRoundOrGiveUp(Round lost) {
+	private void extraRoundOrGiveUp(LostRound lost) {
 		if (!this.caller.isDoneWaiting() && !this.retries.tryExtraRound(lost)) {
 			this.caller.giveUp(lost);
 		}
@@ -232,7 +236,12 @@ public final class Contender {
 
 	// a round without a quorum has left the queues with its release
 	private boolean mayBeQueued() {
-		return this.ticket != 0 && (this.round == null || this.round.verdict() != Verdict.NO_QUORUM);
+		LostRound lost = ownLostRound();
+		return this.ticket != 0 && (lost == null || lost.verdict() != Verdict.NO_QUORUM);
+	}
+
+	private @Nullable LostRound ownLostRound() {
+		return (this.round != null) ? this.round.lost() : null;
 	}
 
 	public @Nullable Round lastRound() {
@@ -270,11 +279,11 @@ public final class Contender {
 		void runOrFail(Runnable step);
 
 		/** Record a round that is lost or overdue. */
-		void roundLost(Round lost);
+		void roundLost(LostRound lost);
 
 		void succeed(Grant grant);
 
-		void giveUp(Round lost);
+		void giveUp(LostRound lost);
 
 		/** Give up because the limiter has not admitted a round in time. */
 		void giveUpOverloaded();

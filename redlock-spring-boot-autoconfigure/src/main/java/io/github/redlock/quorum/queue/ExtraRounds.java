@@ -19,9 +19,8 @@ package io.github.redlock.quorum.queue;
 import java.time.Duration;
 import java.util.Objects;
 
+import io.github.redlock.quorum.round.LostRound;
 import io.github.redlock.quorum.round.Quorum;
-import io.github.redlock.quorum.round.Replies;
-import io.github.redlock.quorum.round.Round;
 import io.github.redlock.quorum.time.Durations;
 import org.jspecify.annotations.Nullable;
 
@@ -64,14 +63,13 @@ final class ExtraRounds {
 	/**
 	 * Count a lost round, and return whether the caller gets another one.
 	 */
-	boolean tryContinueAfter(Round lost) {
+	boolean tryContinueAfter(LostRound lost) {
 		long now = this.quorum.clocks().nanoTime();
-		Replies replies = lost.replies();
 		this.losses++;
-		this.longestReservation = Math.max(this.longestReservation, replies.longestReservation().toNanos());
+		this.longestReservation = Math.max(this.longestReservation, lost.longestReservation().toNanos());
 		boolean queuesMayDecide = lost.verdict().isContended()
 				&& now - this.start < RESERVATIONS_FOR_EVICTIONS * this.longestReservation;
-		if (replies.isReservedForBlockedProcess()) {
+		if (lost.isReservedForBlockedProcess()) {
 			// if that process does not wait either, it leaves within one call
 			this.blockedSince = Objects.requireNonNullElse(this.blockedSince, now);
 			return queuesMayDecide && now - this.blockedSince < this.quorum.callTimeout().toNanos();
@@ -79,7 +77,7 @@ final class ExtraRounds {
 		return mayBeFreeSoon(lost) && (this.losses <= MIN_ROUNDS || queuesMayDecide);
 	}
 
-	private static boolean mayBeFreeSoon(Round lost) {
+	private static boolean mayBeFreeSoon(LostRound lost) {
 		return switch (lost.verdict()) {
 			case MASTERS_UNSETTLED, CLOCKS_DIFFER -> true;
 			case BUSY, RESERVED, SPLIT -> lost.holder() == null;
@@ -92,8 +90,8 @@ final class ExtraRounds {
 	 * win, it starts short, and grows with the elapsed time. The masters announce no
 	 * grants, so the caller would otherwise wait for that winner's release.
 	 */
-	Duration longestPauseAfter(Round lost) {
-		boolean anotherMayWin = lost.verdict().isContended() && !lost.replies().isReservedForBlockedProcess();
+	Duration longestPauseAfter(LostRound lost) {
+		boolean anotherMayWin = lost.verdict().isContended() && !lost.isReservedForBlockedProcess();
 		Duration growing = FIRST_PAUSE.plusNanos(this.quorum.clocks().nanoTime() - this.start);
 		return anotherMayWin ? Durations.min(growing, this.quorum.callTimeout()) : this.quorum.callTimeout();
 	}

@@ -26,9 +26,9 @@ import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.master.PendingRequest;
+import io.github.redlock.quorum.round.LostRound;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Replies;
-import io.github.redlock.quorum.round.Round;
 import io.github.redlock.quorum.round.Verdict;
 import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.EventLoop;
@@ -197,7 +197,7 @@ final class RetrySchedule {
 	 * Schedule the next round after one that was lost.
 	 * @param longest the maximum wait before it
 	 */
-	void retry(Round lost, Duration longest) {
+	void retry(LostRound lost, Duration longest) {
 		Verdict verdict = lost.verdict();
 		Replies replies = lost.replies();
 		this.splits = (verdict == Verdict.SPLIT) ? this.splits + 1 : 0;
@@ -217,7 +217,7 @@ final class RetrySchedule {
 	 * Schedule a round although the wait time has elapsed, if {@link ExtraRounds} allows.
 	 * @return whether the caller continues
 	 */
-	boolean tryExtraRound(Round lost) {
+	boolean tryExtraRound(LostRound lost) {
 		if (this.extraRounds == null) {
 			this.extraRounds = new ExtraRounds(this.quorum);
 		}
@@ -339,7 +339,7 @@ final class RetrySchedule {
 	 * Return whether the next round is a <i>poll</i>, which is unlikely to succeed: the
 	 * last one found the lock taken, and nothing was announced since.
 	 */
-	boolean isPollAfter(Round lost) {
+	boolean isPollAfter(LostRound lost) {
 		return !this.mayBeFree && lost.isProbablyTaken();
 	}
 

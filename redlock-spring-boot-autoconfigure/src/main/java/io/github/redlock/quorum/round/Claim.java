@@ -149,7 +149,7 @@ final class Claim {
 
 	// the process has had its turn, but a master that was not asked still queues it
 	private boolean wasWonAfterQueueing() {
-		return this.round.verdict() == Verdict.WON && this.round.replies().lastTicket() != 0;
+		return this.round.isWon() && this.round.replies().lastTicket() != 0;
 	}
 
 	private boolean needsRelease(boolean stayQueued) {

@@ -141,7 +141,7 @@ public final class Replies {
 		return isMajority(votes());
 	}
 
-	private boolean isMajority(int masters) {
+	boolean isMajority(int masters) {
 		return masters >= this.quorum.majority();
 	}
 
@@ -162,21 +162,6 @@ public final class Replies {
 			return Verdict.BUSY;
 		}
 		return (count(Reserved.class::isInstance) > 0) ? Verdict.RESERVED : Verdict.SPLIT;
-	}
-
-	/**
-	 * Return the longest time that is left of a reservation with a known end, or zero.
-	 */
-	public Duration longestReservation() {
-		return Duration.ofNanos(max(
-				(reply) -> (reply instanceof Reserved && reply.remaining() != null) ? reply.remaining().toNanos() : 0));
-	}
-
-	/**
-	 * Return whether a majority reserves the lock for a process that needs further keys.
-	 */
-	public boolean isReservedForBlockedProcess() {
-		return isMajority(count((reply) -> reply instanceof Reserved && reply.remaining() == null));
 	}
 
 	/**

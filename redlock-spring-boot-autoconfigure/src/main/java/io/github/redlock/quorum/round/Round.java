@@ -24,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 import io.github.redlock.quorum.master.AcquireReply;
-import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.Unknown;
 import io.github.redlock.quorum.master.LockRequest;
@@ -33,7 +32,6 @@ import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Moment;
 import io.github.redlock.quorum.time.Timer;
-import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,7 +69,7 @@ public final class Round {
 
 	private final CompletableFuture<Verdict> verdict = new CompletableFuture<>();
 
-	private final CompletableFuture<@Nullable Void> overdue = new CompletableFuture<>();
+	private final CompletableFuture<LostRound> overdue = new CompletableFuture<>();
 
 	private final CompletableFuture<@Nullable Void> allReplies = new CompletableFuture<>();
 
@@ -187,7 +185,7 @@ public final class Round {
 		if (left.compareTo(Duration.ZERO) > 0) {
 			// no callback reports that a request is lost, so this checks regularly
 			whileVotingAfter(Durations.min(left, this.quorum.nodeTimeout()), this::assess);
-			this.overdue.complete(null);
+			this.overdue.complete(lostBecause(Verdict.NO_QUORUM));
 		}
 		else {
 			decide(this.replies.lossReason());
@@ -316,50 +314,27 @@ public final class Round {
 	}
 
 	/**
-	 * Return whether the reason why this round was lost applies to a request for keys.
+	 * Return a future that completes if this round begins to wait for late replies. For
+	 * those who cannot wait with it, it has found no quorum.
 	 */
-	public boolean lossAppliesTo(Set<String> keys) {
-		Verdict reason = verdict();
-		return reason.isWithoutQuorum() || (reason.isContended() && keys.containsAll(this.request.keys()));
-	}
-
-	/**
-	 * Return whether this round was lost to a holder, or to a process that is first in
-	 * the queue and waits for further keys.
-	 */
-	public boolean isProbablyTaken() {
-		return verdict() == Verdict.BUSY || this.replies.isHeldOnMajority()
-				|| this.replies.isReservedForBlockedProcess();
-	}
-
-	/**
-	 * Return the holder to which this round was lost, if a majority names it.
-	 */
-	public @Nullable Busy holder() {
-		return (verdict().isContended() && this.replies.isHeldOnMajority()) ? this.replies.mostNamedHolder() : null;
-	}
-
-	/**
-	 * Return a future that completes once {@link #holder()} is unlikely to change. If the
-	 * lock may be held, but no majority names the holder yet, that takes all replies.
-	 */
-	public CompletableFuture<?> holderResolved() {
-		boolean mayBeHeld = verdict() == Verdict.BUSY || verdict() == Verdict.SPLIT;
-		return (mayBeHeld && holder() == null) ? this.allReplies : Futures.done();
-	}
-
-	/**
-	 * Return a future that completes if this round begins to wait for late replies.
-	 */
-	public CompletableFuture<?> overdue() {
+	public CompletableFuture<LostRound> overdue() {
 		return this.overdue;
 	}
 
 	/**
-	 * Return the verdict, which is {@link Verdict#NO_QUORUM} until there is one.
+	 * Return why this round was lost, or {@code null} if it is won or undecided.
 	 */
-	public Verdict verdict() {
-		return this.verdict.getNow(Verdict.NO_QUORUM);
+	public @Nullable LostRound lost() {
+		Verdict decision = this.verdict.getNow(null);
+		return (decision != null && decision != Verdict.WON) ? lostBecause(decision) : null;
+	}
+
+	private LostRound lostBecause(Verdict reason) {
+		return new LostRound(reason, this.request, this.replies, this.allReplies);
+	}
+
+	boolean isWon() {
+		return this.verdict.getNow(null) == Verdict.WON;
 	}
 
 	public Replies replies() {

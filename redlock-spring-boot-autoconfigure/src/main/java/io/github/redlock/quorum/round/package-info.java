@@ -17,8 +17,9 @@
 /**
  * Questions to all masters that a majority decides. A
  * {@link io.github.redlock.quorum.round.Round} asks for a lock, and its
- * {@link io.github.redlock.quorum.round.Replies} show the result. A {@code Claim} is its
- * part on one master. A {@link io.github.redlock.quorum.round.QuorumCall} asks any
+ * {@link io.github.redlock.quorum.round.Replies} show the result. A
+ * {@link io.github.redlock.quorum.round.LostRound} explains a failure. A {@code Claim} is
+ * its part on one master. A {@link io.github.redlock.quorum.round.QuorumCall} asks any
  * question that has the answer yes or no. A
  * {@link io.github.redlock.quorum.round.MasterWatch} looks at all masters regularly:
  * {@code MasterAdmission} decides about those without data, and {@code ClockComparison}

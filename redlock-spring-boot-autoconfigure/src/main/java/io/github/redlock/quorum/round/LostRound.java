@@ -1,0 +1,91 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.quorum.round;
+
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+import io.github.redlock.quorum.master.AcquireReply;
+import io.github.redlock.quorum.master.AcquireReply.Busy;
+import io.github.redlock.quorum.master.AcquireReply.Reserved;
+import io.github.redlock.quorum.master.LockRequest;
+import io.github.redlock.support.Futures;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why a {@link Round} has not acquired its lock. The verdict is fixed, but replies that
+ * arrive after it may still reveal the holder.
+ *
+ * @param verdict the reason
+ * @param request what the round has requested
+ * @param replies the replies so far
+ * @param allReplied completes once every master has replied or timed out
+ */
+public record LostRound(Verdict verdict, LockRequest request, Replies replies, CompletableFuture<?> allReplied) {
+
+	/**
+	 * Return whether a request for other keys would have failed for the same reason.
+	 */
+	public boolean appliesTo(Set<String> keys) {
+		return this.verdict.isWithoutQuorum() || (this.verdict.isContended() && keys.containsAll(this.request.keys()));
+	}
+
+	/**
+	 * Return the holder, if a majority names the same one.
+	 */
+	public @Nullable Busy holder() {
+		return (this.verdict.isContended() && this.replies.isHeldOnMajority()) ? this.replies.mostNamedHolder() : null;
+	}
+
+	/**
+	 * Return a future that completes once {@link #holder()} is unlikely to change. If the
+	 * lock may be held, but no majority names the holder yet, that takes all replies.
+	 */
+	public CompletableFuture<?> holderResolved() {
+		boolean mayBeHeld = this.verdict == Verdict.BUSY || this.verdict == Verdict.SPLIT;
+		return (mayBeHeld && holder() == null) ? this.allReplied : Futures.done();
+	}
+
+	/**
+	 * Return whether another round is unlikely to succeed before the next announcement.
+	 * Unlike {@link #holder()}, this needs no proof.
+	 */
+	public boolean isProbablyTaken() {
+		return this.verdict == Verdict.BUSY || this.replies.isHeldOnMajority() || isReservedForBlockedProcess();
+	}
+
+	/**
+	 * Return whether a majority reserves the lock for a process that needs further keys.
+	 */
+	public boolean isReservedForBlockedProcess() {
+		return this.replies
+			.isMajority(this.replies.count((reply) -> reply instanceof Reserved reserved && reserved.isBlocked()));
+	}
+
+	/**
+	 * Return the longest time that is left of a reservation with a known end, or zero.
+	 */
+	public Duration longestReservation() {
+		return Duration.ofNanos(this.replies.max(LostRound::reservedNanos));
+	}
+
+	private static long reservedNanos(AcquireReply reply) {
+		return (reply instanceof Reserved && reply.remaining() != null) ? reply.remaining().toNanos() : 0;
+	}
+
+}
