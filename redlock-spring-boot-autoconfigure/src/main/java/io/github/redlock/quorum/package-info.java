@@ -101,13 +101,13 @@
  * </dl>
  * <h2>Where to change what</h2>
  * <ul>
- * <li>The back-off while masters fail: {@code RetrySchedule.backOff} for acquisitions,
- * and {@code LeaseKeeper.retryDelay} for renewals. Under contention, there is no
- * back-off: the next round depends on the replies and announcements of the masters (each
- * wait is limited to a second).
+ * <li>The back-off while masters fail: {@code RetryPolicy.backOff} for acquisitions, and
+ * {@code LeaseKeeper.retryDelay} for renewals. Under contention, there is no back-off:
+ * the next round depends on the replies and announcements of the masters (each wait is
+ * limited to a second).
  * <li>How long a round waits for masters that have timed out: {@code Round.above} and
  * {@code PendingRequest.expectsLateAnswer}.
- * <li>How long a split vote waits for slow masters: {@code RetrySchedule.splitTimeout}.
+ * <li>How long a split vote waits for slow masters: {@code RetryPolicy.splitTimeout}.
  * <li>How often a suspended master is pinged, and a release retried:
  * {@code MasterWatch.MAINTENANCE_INTERVAL}.
  * <li>How a lock is restored on a master that lacks it: {@code LeaseKeeper.repair}.

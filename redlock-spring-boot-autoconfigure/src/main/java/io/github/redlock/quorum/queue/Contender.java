@@ -22,10 +22,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 
 import io.github.redlock.quorum.master.AcquireReply;
+import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.round.Grant;
 import io.github.redlock.quorum.round.LostRound;
 import io.github.redlock.quorum.round.Quorum;
+import io.github.redlock.quorum.round.Replies;
 import io.github.redlock.quorum.round.Round;
 import io.github.redlock.quorum.round.RoundLimiter.WaitingRound;
 import io.github.redlock.quorum.round.Verdict;
@@ -52,7 +54,9 @@ public final class Contender {
 
 	private final Tickets tickets;
 
-	private final RetrySchedule retries;
+	private final RetryPolicy policy;
+
+	private final RetrySchedule schedule;
 
 	/** The place in the queues of the masters, or zero before the first request. */
 	private long ticket;
@@ -62,12 +66,15 @@ public final class Contender {
 
 	private @Nullable Round round;
 
+	private int rounds;
+
 	public Contender(Caller caller, Quorum quorum, Tickets tickets, Announcements announcements,
 			RandomGenerator random) {
 		this.caller = caller;
 		this.quorum = quorum;
 		this.tickets = tickets;
-		this.retries = new RetrySchedule(quorum, announcements, random, caller.keys(),
+		this.policy = new RetryPolicy(quorum, random);
+		this.schedule = new RetrySchedule(quorum, announcements, caller.keys(),
 				() -> caller.runOrFail(this::awaitLimiter), this::overtakePolls);
 	}
 
@@ -75,7 +82,7 @@ public final class Contender {
 	 * Request the first round now.
 	 */
 	public void begin() {
-		this.retries.begin();
+		this.schedule.begin();
 	}
 
 	/**
@@ -84,7 +91,7 @@ public final class Contender {
 	 * {@link #hurryFirstRound()} waits for it
 	 */
 	public void rejoinQueues(CompletableFuture<?> release) {
-		this.retries.rejoinQueues(release, newRequest(1), this.caller.timeLeft());
+		this.schedule.rejoinQueues(release, newRequest(1), this.caller.timeLeft());
 	}
 
 	/**
@@ -92,13 +99,13 @@ public final class Contender {
 	 * lock.
 	 */
 	public void hurryFirstRound() {
-		this.retries.hurryFirstRound();
+		this.schedule.hurryFirstRound();
 	}
 
 	// the limiter orders by time: a poll counts from now, or old waiters starve new ones
 	private void awaitLimiter() {
 		LostRound lost = ownLostRound();
-		boolean poll = lost != null && this.retries.isPollAfter(lost);
+		boolean poll = lost != null && lost.isProbablyTaken() && !this.schedule.mayBeFree();
 		long since = poll ? this.quorum.clocks().nanoTime() : this.caller.startNanos();
 		this.waitingRound = this.quorum.limiter()
 			.begin(since, this::beginRound, stepTimeout(), () -> this.caller.runOrFail(this::limiterTimedOut));
@@ -137,7 +144,8 @@ public final class Contender {
 		}
 		CompletableFuture<Verdict> ended = new CompletableFuture<>();
 		this.caller.runOrFail(() -> {
-			this.retries.roundBegins();
+			this.rounds++;
+			this.schedule.roundBegins();
 			Round next = newRound();
 			this.round = next;
 			next.overdue().thenAccept((lost) -> {
@@ -158,7 +166,7 @@ public final class Contender {
 		long largestToken = (this.round != null) ? this.round.replies().max(AcquireReply::token) : 0;
 		// tokens count microseconds, so a range in every round could outrun the clock
 		LockRequest request = newRequest(this.caller.expectsBatch() ? Grant.MAX_BATCH_SIZE : 1);
-		return Round.above(largestToken, this.quorum, request, this.retries.splitTimeout(stepTimeout()),
+		return Round.above(largestToken, this.quorum, request, this.policy.splitTimeout(stepTimeout()),
 				this.caller.timeLeft());
 	}
 
@@ -186,22 +194,29 @@ public final class Contender {
 		}
 		this.caller.roundLost(lost);
 		Duration timeLeft = this.caller.timeLeft();
-		if (timeLeft.compareTo(Duration.ZERO) > 0) {
-			this.retries.retry(lost, timeLeft);
-		}
-		else if (lost.verdict() == Verdict.BUSY) {
+		if (lost.verdict() == Verdict.BUSY && timeLeft.compareTo(Duration.ZERO) <= 0) {
 			// a missing reply may confirm the holder, which makes extra rounds pointless
-			lost.holderResolved().thenRun(() -> this.caller.runOrFail(() -> extraRoundOrGiveUp(lost)));
+			lost.holderResolved().thenRun(() -> this.caller.runOrFail(() -> retryOrGiveUp(lost, timeLeft)));
 		}
 		else {
-			// the queues may resolve a split vote before a slow master replies
-			extraRoundOrGiveUp(lost);
+			retryOrGiveUp(lost, timeLeft);
 		}
 	}
 
-	private void extraRoundOrGiveUp(LostRound lost) {
-		if (!this.caller.isDoneWaiting() && !this.retries.tryExtraRound(lost)) {
+	private void retryOrGiveUp(LostRound lost, Duration timeLeft) {
+		if (this.caller.isDoneWaiting()) {
+			return;
+		}
+		Duration delay = this.policy.nextDelay(lost, timeLeft);
+		if (delay == null) {
 			this.caller.giveUp(lost);
+		}
+		else if (lost.verdict().isContended()) {
+			Replies replies = lost.replies();
+			this.schedule.awaitTurn(delay, replies.masters(Granted.class::isInstance), replies.hasForeignHolder());
+		}
+		else {
+			this.schedule.pauseFor(delay);
 		}
 	}
 
@@ -210,7 +225,7 @@ public final class Contender {
 	 * waiting.
 	 */
 	public void stop() {
-		this.retries.end();
+		this.schedule.end();
 		if (this.waitingRound != null) {
 			this.waitingRound.cancel();
 		}
@@ -249,7 +264,7 @@ public final class Contender {
 	}
 
 	public int rounds() {
-		return this.retries.rounds();
+		return this.rounds;
 	}
 
 	/**

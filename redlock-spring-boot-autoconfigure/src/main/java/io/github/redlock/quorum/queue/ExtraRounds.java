@@ -41,7 +41,7 @@ final class ExtraRounds {
 	private static final int RESERVATIONS_FOR_EVICTIONS = 4;
 
 	/** Usually long enough for the first process in the queue to acquire the lock. */
-	private static final Duration FIRST_PAUSE = Duration.ofMillis(5);
+	private static final Duration FIRST_DELAY = Duration.ofMillis(5);
 
 	private final Quorum quorum;
 
@@ -61,10 +61,12 @@ final class ExtraRounds {
 	}
 
 	/**
-	 * Count a lost round, and return whether the caller gets another one.
+	 * Count a lost round, and return the longest delay before the next one.
+	 * @return the delay, or {@code null} if the caller gets no further round
 	 */
-	boolean tryContinueAfter(LostRound lost) {
+	@Nullable Duration nextDelay(LostRound lost) {
 		long now = this.quorum.clocks().nanoTime();
+		Duration callTimeout = this.quorum.callTimeout();
 		this.losses++;
 		this.longestReservation = Math.max(this.longestReservation, lost.longestReservation().toNanos());
 		boolean queuesMayDecide = lost.verdict().isContended()
@@ -72,28 +74,19 @@ final class ExtraRounds {
 		if (lost.isReservedForBlockedProcess()) {
 			// if that process does not wait either, it leaves within one call
 			this.blockedSince = Objects.requireNonNullElse(this.blockedSince, now);
-			return queuesMayDecide && now - this.blockedSince < this.quorum.callTimeout().toNanos();
+			return (queuesMayDecide && now - this.blockedSince < callTimeout.toNanos()) ? callTimeout : null;
 		}
-		return mayBeFreeSoon(lost) && (this.losses <= MIN_ROUNDS || queuesMayDecide);
-	}
-
-	private static boolean mayBeFreeSoon(LostRound lost) {
+		if (this.losses > MIN_ROUNDS && !queuesMayDecide) {
+			return null;
+		}
+		// masters announce no grants: only a round soon shows that another process has
+		// won
+		Duration growing = Durations.min(FIRST_DELAY.plusNanos(now - this.start), callTimeout);
 		return switch (lost.verdict()) {
-			case MASTERS_UNSETTLED, CLOCKS_DIFFER -> true;
-			case BUSY, RESERVED, SPLIT -> lost.holder() == null;
-			default -> false;
+			case BUSY, RESERVED, SPLIT -> (lost.holder() == null) ? growing : null;
+			case MASTERS_UNSETTLED, CLOCKS_DIFFER -> callTimeout;
+			default -> null;
 		};
-	}
-
-	/**
-	 * Return the longest pause before the next round. If another process may be about to
-	 * win, it starts short, and grows with the elapsed time. The masters announce no
-	 * grants, so the caller would otherwise wait for that winner's release.
-	 */
-	Duration longestPauseAfter(LostRound lost) {
-		boolean anotherMayWin = lost.verdict().isContended() && !lost.isReservedForBlockedProcess();
-		Duration growing = FIRST_PAUSE.plusNanos(this.quorum.clocks().nanoTime() - this.start);
-		return anotherMayWin ? Durations.min(growing, this.quorum.callTimeout()) : this.quorum.callTimeout();
 	}
 
 }

@@ -20,16 +20,11 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.random.RandomGenerator;
 
-import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.master.PendingRequest;
-import io.github.redlock.quorum.round.LostRound;
 import io.github.redlock.quorum.round.Quorum;
-import io.github.redlock.quorum.round.Replies;
-import io.github.redlock.quorum.round.Verdict;
 import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Timer;
@@ -55,17 +50,9 @@ final class RetrySchedule {
 	 */
 	private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-	/** A first split vote waits a tenth of the node timeout for slow masters. */
-	private static final int SPLIT_TIMEOUT_DIVISOR = 10;
-
-	/** Healthy masters may answer this far apart, however short the node timeout is. */
-	private static final Duration MIN_SPLIT_TIMEOUT = Duration.ofMillis(5);
-
 	private final Quorum quorum;
 
 	private final Announcements announcements;
-
-	private final RandomGenerator random;
 
 	private final List<String> keys;
 
@@ -93,30 +80,18 @@ final class RetrySchedule {
 	/** Whether the lock may have become free since the last round began. */
 	private boolean mayBeFree;
 
-	private int rounds;
-
-	/** How many back-offs have followed the last round that was lost to contention. */
-	private int backOffs;
-
-	/** How many rounds in a row have ended in a split vote. */
-	private int splits;
-
-	/** Exists once the wait time has elapsed. */
-	private @Nullable ExtraRounds extraRounds;
-
 	private Timer.Cancellable foreignReleases = Timer.Cancellable.NONE;
 
 	/**
 	 * Create a schedule.
-	 * @param onRoundDue leads to {@link #roundBegins()} and then to {@link #retry},
-	 * unless {@link #end()} comes first
+	 * @param onRoundDue leads to {@link #roundBegins()} and then to the next wait, unless
+	 * {@link #end()} comes first
 	 * @param onMayBeFree runs whenever the lock may have become free
 	 */
-	RetrySchedule(Quorum quorum, Announcements announcements, RandomGenerator random, List<String> keys,
-			Runnable onRoundDue, Runnable onMayBeFree) {
+	RetrySchedule(Quorum quorum, Announcements announcements, List<String> keys, Runnable onRoundDue,
+			Runnable onMayBeFree) {
 		this.quorum = quorum;
 		this.announcements = announcements;
-		this.random = random;
 		this.keys = keys;
 		this.onRoundDue = onRoundDue;
 		this.onMayBeFree = onMayBeFree;
@@ -186,73 +161,10 @@ final class RetrySchedule {
 	 * Forget the announcements so far: the masters are about to be asked.
 	 */
 	void roundBegins() {
-		this.rounds++;
 		this.precedingRelease = null;
 		this.ready.clear();
 		this.mayBeFree = false;
 		setDeadline(POLL_INTERVAL);
-	}
-
-	/**
-	 * Schedule the next round after one that was lost.
-	 * @param longest the maximum wait before it
-	 */
-	void retry(LostRound lost, Duration longest) {
-		Verdict verdict = lost.verdict();
-		Replies replies = lost.replies();
-		this.splits = (verdict == Verdict.SPLIT) ? this.splits + 1 : 0;
-		if (verdict.isContended()) {
-			this.backOffs = 0;
-			// contenders release their grants soon, but an orphaned lock must expire
-			Duration wait = (this.splits == 1) ? this.quorum.settings().retryMinDelay() : replies.majorityFreeAfter();
-			awaitTurn(Durations.min(wait, longest), replies.masters(Granted.class::isInstance),
-					replies.hasForeignHolder());
-		}
-		else {
-			backOff(longest);
-		}
-	}
-
-	/**
-	 * Schedule a round although the wait time has elapsed, if {@link ExtraRounds} allows.
-	 * @return whether the caller continues
-	 */
-	boolean tryExtraRound(LostRound lost) {
-		if (this.extraRounds == null) {
-			this.extraRounds = new ExtraRounds(this.quorum);
-		}
-		if (!this.extraRounds.tryContinueAfter(lost)) {
-			return false;
-		}
-		retry(lost, this.extraRounds.longestPauseAfter(lost));
-		return true;
-	}
-
-	/**
-	 * Return how long a round waits for slow masters that could decide a split vote. At
-	 * first, it is faster to let the queues decide. If they have not, a minority may keep
-	 * an orphaned lock, so the next round waits for all masters. So does each extra
-	 * round, since it may be the last one.
-	 * @param longest the maximum
-	 */
-	Duration splitTimeout(Duration longest) {
-		if (this.splits > 0 || this.extraRounds != null) {
-			return longest;
-		}
-		Duration timeout = Durations.divide(this.quorum.nodeTimeout(), SPLIT_TIMEOUT_DIVISOR);
-		return Durations.min(Durations.max(timeout, MIN_SPLIT_TIMEOUT), longest);
-	}
-
-	/**
-	 * Return how many rounds have begun.
-	 */
-	int rounds() {
-		return this.rounds;
-	}
-
-	private void backOff(Duration longest) {
-		Duration bound = this.quorum.settings().maxBackOff(++this.backOffs);
-		pauseFor(Durations.min(Duration.ofNanos(this.random.nextLong(bound.toNanos()) + 1), longest));
 	}
 
 	// ignores announcements, which the release of the lost round itself can cause
@@ -336,11 +248,10 @@ final class RetrySchedule {
 	}
 
 	/**
-	 * Return whether the next round is a <i>poll</i>, which is unlikely to succeed: the
-	 * last one found the lock taken, and nothing was announced since.
+	 * Return whether the lock may have become free since the last round began.
 	 */
-	boolean isPollAfter(LostRound lost) {
-		return !this.mayBeFree && lost.isProbablyTaken();
+	boolean mayBeFree() {
+		return this.mayBeFree;
 	}
 
 	/**

@@ -88,8 +88,9 @@ class WaitingBetweenRoundsTests implements Clocks {
 
 	@Test
 	void waitsForASlowMasterNoLongerThanTheCallerAllows() {
-		assertThat(begun().splitTimeout(LONG)).isEqualTo(Duration.ofMillis(5));
-		assertThat(begun().splitTimeout(Duration.ofMillis(2))).isEqualTo(Duration.ofMillis(2));
+		RetryPolicy policy = new RetryPolicy(this.quorum, new Random(1));
+		assertThat(policy.splitTimeout(LONG)).isEqualTo(Duration.ofMillis(5));
+		assertThat(policy.splitTimeout(Duration.ofMillis(2))).isEqualTo(Duration.ofMillis(2));
 	}
 
 	@Test
@@ -419,8 +420,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	private RetrySchedule schedule(List<String> keys) {
-		return new RetrySchedule(this.quorum, this.announcements, new Random(1), keys, () -> this.asked++,
-				() -> this.announced++);
+		return new RetrySchedule(this.quorum, this.announcements, keys, () -> this.asked++, () -> this.announced++);
 	}
 
 	private RetrySchedule waiting() {

@@ -1,0 +1,106 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.quorum.queue;
+
+import java.time.Duration;
+import java.util.random.RandomGenerator;
+
+import io.github.redlock.quorum.round.LostRound;
+import io.github.redlock.quorum.round.Quorum;
+import io.github.redlock.quorum.round.Verdict;
+import io.github.redlock.quorum.time.Durations;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a {@link Contender} gets another round, and how long it waits for it at
+ * most. Its {@link RetrySchedule} does the waiting.
+ * <p>
+ * A caller retries until its wait time has elapsed. It may then get {@link ExtraRounds}.
+ */
+final class RetryPolicy {
+
+	/** A first split vote waits a tenth of the node timeout for slow masters. */
+	private static final int SPLIT_TIMEOUT_DIVISOR = 10;
+
+	/** Healthy masters may answer this far apart, however short the node timeout is. */
+	private static final Duration MIN_SPLIT_TIMEOUT = Duration.ofMillis(5);
+
+	private final Quorum quorum;
+
+	private final RandomGenerator random;
+
+	/** How many rounds in a row have failed for another reason than contention. */
+	private int failures;
+
+	/** How many rounds in a row have ended in a split vote. */
+	private int splits;
+
+	/** Exists once the wait time has elapsed. */
+	private @Nullable ExtraRounds extraRounds;
+
+	RetryPolicy(Quorum quorum, RandomGenerator random) {
+		this.quorum = quorum;
+		this.random = random;
+	}
+
+	/**
+	 * Count a lost round, and return the longest delay before the next one.
+	 * @param timeLeft the rest of the wait time, which is negative after its end
+	 * @return the delay, or {@code null} if the caller gives up
+	 */
+	@Nullable Duration nextDelay(LostRound lost, Duration timeLeft) {
+		this.splits = (lost.verdict() == Verdict.SPLIT) ? this.splits + 1 : 0;
+		this.failures = lost.verdict().isContended() ? 0 : this.failures + 1;
+		if (timeLeft.compareTo(Duration.ZERO) > 0) {
+			return Durations.min(delayAfter(lost), timeLeft);
+		}
+		if (this.extraRounds == null) {
+			this.extraRounds = new ExtraRounds(this.quorum);
+		}
+		Duration limit = this.extraRounds.nextDelay(lost);
+		return (limit != null) ? Durations.min(delayAfter(lost), limit) : null;
+	}
+
+	private Duration delayAfter(LostRound lost) {
+		if (!lost.verdict().isContended()) {
+			return backOff();
+		}
+		// contenders release their grants soon, but an orphaned lock must expire
+		return (this.splits == 1) ? this.quorum.settings().retryMinDelay() : lost.replies().majorityFreeAfter();
+	}
+
+	private Duration backOff() {
+		Duration bound = this.quorum.settings().maxBackOff(this.failures);
+		return Duration.ofNanos(this.random.nextLong(bound.toNanos()) + 1);
+	}
+
+	/**
+	 * Return how long a round waits for slow masters that could decide a split vote. At
+	 * first, it is faster to let the queues decide. If they have not, a minority may keep
+	 * an orphaned lock, so the next round waits for all masters. So does each extra
+	 * round, since it may be the last one.
+	 * @param longest the maximum
+	 */
+	Duration splitTimeout(Duration longest) {
+		if (this.splits > 0 || this.extraRounds != null) {
+			return longest;
+		}
+		Duration timeout = Durations.divide(this.quorum.nodeTimeout(), SPLIT_TIMEOUT_DIVISOR);
+		return Durations.min(Durations.max(timeout, MIN_SPLIT_TIMEOUT), longest);
+	}
+
+}
