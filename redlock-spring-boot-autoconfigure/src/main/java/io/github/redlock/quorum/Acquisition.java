@@ -17,7 +17,6 @@
 package io.github.redlock.quorum;
 
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -69,21 +68,14 @@ final class Acquisition implements Contender.Caller {
 
 	private final CompletableFuture<HeldLease> outcome = new CompletableFuture<>();
 
-	/**
-	 * Lets the callers that have timed out behind this one give up. It completes once
-	 * this caller knows why it must wait, or stops waiting. Extra rounds do not complete
-	 * it, since this caller may be about to leave a free key to the next one.
-	 */
-	private final CompletableFuture<@Nullable Void> explained = new CompletableFuture<>();
-
-	/** Limits the wait behind other callers, and then that for their explanation. */
+	/** Ends the wait time while other callers are ahead. */
 	private Timer.Cancellable queueTimeout = Timer.Cancellable.NONE;
+
+	/** After that, ends the wait for their explanation. */
+	private Timer.Cancellable explanationTimeout = Timer.Cancellable.NONE;
 
 	/** Whether other callers of this process were ahead, so that a batch is likely. */
 	private boolean queuedLocally;
-
-	/** What the callers behind this one report if they time out; none after a win. */
-	private @Nullable LostRound lossToReport;
 
 	/** Whether the caller no longer waits. A holder stays in the queues. */
 	private boolean doneWaiting;
@@ -118,8 +110,8 @@ final class Acquisition implements Contender.Caller {
 		return this.held;
 	}
 
-	@Nullable LostRound lossToReport() {
-		return this.lossToReport;
+	Contender contender() {
+		return this.contender;
 	}
 
 	void begin() {
@@ -149,7 +141,7 @@ final class Acquisition implements Contender.Caller {
 	private void enterQueues() {
 		this.context.callers().enter(this);
 		if (this.context.callers().isFirstForAllKeys(this)) {
-			this.contender.begin();
+			this.contender.begin(null);
 		}
 		else if (this.options.waitFor().isZero()) {
 			timedOutBehindOthers();
@@ -174,7 +166,7 @@ final class Acquisition implements Contender.Caller {
 		Runnable giveUp = () -> runOrFail(this::giveUpIfStillBehind);
 		// in a later task, so that a caller that gives up has left the queues
 		explanation.thenRunAsync(giveUp, this.quorum.loop()::executeForCaller);
-		this.queueTimeout = this.quorum.loop().scheduleForCaller(giveUp, this.quorum.callTimeout());
+		this.explanationTimeout = this.quorum.loop().scheduleForCaller(giveUp, this.quorum.callTimeout());
 	}
 
 	private CompletableFuture<?> askCallersAhead() {
@@ -187,10 +179,9 @@ final class Acquisition implements Contender.Caller {
 		if (lost != null) {
 			return lost.holderResolved();
 		}
-		firsts.forEach((first) -> first.contender.hurryFirstRound());
 		// complete at once if one of them holds the lock
 		return CompletableFuture
-			.anyOf(firsts.stream().map((first) -> first.explained).toArray(CompletableFuture[]::new));
+			.anyOf(firsts.stream().map((first) -> first.contender.explain()).toArray(CompletableFuture[]::new));
 	}
 
 	private void giveUpIfStillBehind() {
@@ -221,14 +212,6 @@ final class Acquisition implements Contender.Caller {
 	}
 
 	@Override
-	public void roundLost(LostRound lost) {
-		this.lossToReport = lost;
-		if (!this.explained.isDone() && timeLeft().compareTo(Duration.ZERO) > 0) {
-			lost.holderResolved().thenRun(() -> this.explained.complete(null));
-		}
-	}
-
-	@Override
 	public void giveUp(LostRound lost) {
 		RedLockException failure = LockFailures.gaveUp(this.keys, lost, elapsed(), this.contender.rounds(),
 				this.quorum);
@@ -245,7 +228,6 @@ final class Acquisition implements Contender.Caller {
 
 	@Override
 	public void succeed(Grant grant) {
-		this.lossToReport = null;
 		HeldLease held = new HeldLease(this.context, grant, this.options, this);
 		try {
 			held.begin(this.observation.acquired(held, this.contender.rounds()));
@@ -287,8 +269,8 @@ final class Acquisition implements Contender.Caller {
 
 	private void stopWaiting() {
 		this.doneWaiting = true;
-		this.explained.complete(null);
 		this.queueTimeout.cancel();
+		this.explanationTimeout.cancel();
 		this.contender.stop();
 	}
 
@@ -297,12 +279,8 @@ final class Acquisition implements Contender.Caller {
 	 */
 	void leaveLocalQueues() {
 		for (Acquisition next : this.context.callers().leave(this)) {
-			// others may time out before the first round of the next caller is decided
-			if (this.lossToReport != null && this.lossToReport.appliesTo(new HashSet<>(next.keys))) {
-				next.lossToReport = this.lossToReport;
-			}
 			next.queueTimeout.cancel();
-			next.runOrFail(next.contender::begin);
+			next.runOrFail(() -> next.contender.begin(this.contender));
 		}
 	}
 

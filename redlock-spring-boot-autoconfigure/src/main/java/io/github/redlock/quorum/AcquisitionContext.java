@@ -82,7 +82,7 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 	 */
 	Optional<LostRound> lostRoundOn(List<String> keys) {
 		Set<String> requested = new HashSet<>(keys);
-		return firstCallers(keys).map(Acquisition::lossToReport)
+		return firstCallers(keys).map((first) -> first.contender().latestLost())
 			.filter(Objects::nonNull)
 			.filter((lost) -> lost.appliesTo(requested))
 			.findFirst();

@@ -33,6 +33,7 @@ import io.github.redlock.quorum.round.RoundLimiter.WaitingRound;
 import io.github.redlock.quorum.round.Verdict;
 import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.EventLoop;
+import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +69,13 @@ public final class Contender {
 
 	private int rounds;
 
+	/** The release that has ended the batch before this caller, if there was one. */
+	private CompletableFuture<?> precedingRelease = Futures.done();
+
+	private @Nullable LostRound latestLost;
+
+	private final CompletableFuture<@Nullable Void> explained = new CompletableFuture<>();
+
 	public Contender(Caller caller, Quorum quorum, Tickets tickets, Announcements announcements,
 			RandomGenerator random) {
 		this.caller = caller;
@@ -80,26 +88,21 @@ public final class Contender {
 
 	/**
 	 * Request the first round now.
+	 * @param previous the contender of the caller that has left before this one, whose
+	 * result applies until this one has its own
 	 */
-	public void begin() {
+	public void begin(@Nullable Contender previous) {
+		this.latestLost = (previous != null) ? previous.latestLost : null;
 		this.schedule.begin();
 	}
 
 	/**
 	 * Join the queues of the masters at the end of a batch, and wait for the next turn.
-	 * @param release completes when the release is confirmed or has failed; only
-	 * {@link #hurryFirstRound()} waits for it
+	 * @param release completes when the release is confirmed or has failed
 	 */
 	public void rejoinQueues(CompletableFuture<?> release) {
-		this.schedule.rejoinQueues(release, newRequest(1), this.caller.timeLeft());
-	}
-
-	/**
-	 * Cut short the wait that {@link #rejoinQueues} has begun, to learn who holds the
-	 * lock.
-	 */
-	public void hurryFirstRound() {
-		this.schedule.hurryFirstRound();
+		this.precedingRelease = release;
+		this.schedule.rejoinQueues(newRequest(1), this.caller.timeLeft());
 	}
 
 	// the limiter orders by time: a poll counts from now, or old waiters starve new ones
@@ -150,7 +153,7 @@ public final class Contender {
 			this.round = next;
 			next.overdue().thenAccept((lost) -> {
 				ended.complete(lost.verdict());
-				this.caller.roundLost(lost);
+				share(lost);
 			}).exceptionally(EventLoop::logFailure);
 			next.begin().thenAccept((verdict) -> {
 				// first, so that the next round can share a message with what follows
@@ -189,10 +192,11 @@ public final class Contender {
 		if (lost == null) {
 			this.quorum.acquisitionLogger().succeeded();
 			this.quorum.renewalLogger().succeeded();
+			this.latestLost = null;
 			this.caller.succeed(Grant.first(decided, this.quorum.clocks().now()));
 			return;
 		}
-		this.caller.roundLost(lost);
+		share(lost);
 		Duration timeLeft = this.caller.timeLeft();
 		if (lost.verdict() == Verdict.BUSY && timeLeft.compareTo(Duration.ZERO) <= 0) {
 			// a missing reply may confirm the holder, which makes extra rounds pointless
@@ -220,11 +224,45 @@ public final class Contender {
 		}
 	}
 
+	private void share(LostRound lost) {
+		this.latestLost = lost;
+		// a caller without time left may be about to leave a free key to the next one
+		if (!this.explained.isDone() && this.caller.timeLeft().compareTo(Duration.ZERO) > 0) {
+			lost.holderResolved().thenRun(() -> this.explained.complete(null));
+		}
+	}
+
+	/**
+	 * Return the latest round that was lost or is overdue, for the callers behind this
+	 * one. They do not ask the masters themselves.
+	 * @return the round, or {@code null} if there is none yet, or a later one was won
+	 */
+	public @Nullable LostRound latestLost() {
+		return this.latestLost;
+	}
+
+	/**
+	 * Find out why this process must wait, because a caller behind this one has timed
+	 * out. After a batch, the first round then no longer waits for its turn.
+	 * @return a future that completes once {@link #latestLost()} shows the reason, or
+	 * this contender has stopped
+	 */
+	public CompletableFuture<?> explain() {
+		// a request in the message of the release would leave no gap for foreign clients
+		this.precedingRelease.thenRun(() -> {
+			if (this.rounds == 0) {
+				this.schedule.askWithin(Duration.ZERO);
+			}
+		}).exceptionally(EventLoop::logFailure);
+		return this.explained;
+	}
+
 	/**
 	 * Cancel the next round, and abandon one that is undecided. The caller must be done
 	 * waiting.
 	 */
 	public void stop() {
+		this.explained.complete(null);
 		this.schedule.end();
 		if (this.waitingRound != null) {
 			this.waitingRound.cancel();
@@ -292,9 +330,6 @@ public final class Contender {
 
 		/** Run a step, and fail if it throws, since no further step would follow. */
 		void runOrFail(Runnable step);
-
-		/** Record a round that is lost or overdue. */
-		void roundLost(LostRound lost);
 
 		void succeed(Grant grant);
 

@@ -19,14 +19,12 @@ package io.github.redlock.quorum.queue;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.master.PendingRequest;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.time.Durations;
-import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
@@ -62,9 +60,6 @@ final class RetrySchedule {
 
 	/** The masters on which this process may be next, since the last round began. */
 	private final BitSet ready = new BitSet();
-
-	/** The release by the previous caller in this process, until the first round. */
-	private @Nullable CompletableFuture<?> precedingRelease;
 
 	/** The requests to join the queues, which would pile up for a slow master. */
 	private List<PendingRequest> joinRequests = List.of();
@@ -111,10 +106,9 @@ final class RetrySchedule {
 	 * waits until it is next. The replies of the masters count as announcements. After a
 	 * recent foreign holder, it also joins the queue, but waits for one node timeout, so
 	 * that the foreign client can acquire the lock.
-	 * @param release completes when the release is confirmed or has failed
 	 * @param longest the maximum wait before the round
 	 */
-	void rejoinQueues(CompletableFuture<?> release, LockRequest request, Duration longest) {
+	void rejoinQueues(LockRequest request, Duration longest) {
 		this.announcements.register(this.keys, this);
 		setDeadline(POLL_INTERVAL);
 		this.joinRequests = this.quorum.masters()
@@ -125,7 +119,6 @@ final class RetrySchedule {
 			pauseFor(Durations.min(this.quorum.nodeTimeout(), longest));
 		}
 		else {
-			this.precedingRelease = release;
 			awaitDeadline(longest);
 		}
 	}
@@ -142,26 +135,9 @@ final class RetrySchedule {
 	}
 
 	/**
-	 * Begin the first round after a release, even if other processes are ahead. It still
-	 * awaits the confirmation. Otherwise, release and request could share a message, and
-	 * foreign holders would never find the lock free in between.
-	 */
-	void hurryFirstRound() {
-		if (this.precedingRelease != null) {
-			this.precedingRelease.thenRun(() -> {
-				// a round that has begun meanwhile must not be repeated at once
-				if (this.precedingRelease != null) {
-					askWithin(Duration.ZERO);
-				}
-			}).exceptionally(EventLoop::logFailure);
-		}
-	}
-
-	/**
 	 * Forget the announcements so far: the masters are about to be asked.
 	 */
 	void roundBegins() {
-		this.precedingRelease = null;
 		this.ready.clear();
 		this.mayBeFree = false;
 		setDeadline(POLL_INTERVAL);
@@ -202,8 +178,10 @@ final class RetrySchedule {
 		}
 	}
 
-	// limits the current or the next wait for a turn; the round after it is no poll
-	private void askWithin(Duration limit) {
+	/**
+	 * Limit the current or the next wait for a turn, since the lock may be free.
+	 */
+	void askWithin(Duration limit) {
 		this.mayBeFree = true;
 		this.onMayBeFree.run();
 		if (limit.compareTo(untilDeadline()) <= 0) {

@@ -362,8 +362,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	private void rejoin(Duration longest) {
-		schedule(KEYS).rejoinQueues(new CompletableFuture<>(), new LockRequest(KEYS, "this", LONG).withTicket(1),
-				longest);
+		schedule(KEYS).rejoinQueues(new LockRequest(KEYS, "this", LONG).withTicket(1), longest);
 	}
 
 	@Test
