@@ -17,8 +17,10 @@
 package io.github.redlock.quorum;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -71,8 +73,8 @@ final class Acquisition implements Contender.Caller {
 	/** Ends the wait time while other callers are ahead. */
 	private Timer.Cancellable queueTimeout = Timer.Cancellable.NONE;
 
-	/** After that, ends the wait for their explanation. */
-	private Timer.Cancellable explanationTimeout = Timer.Cancellable.NONE;
+	/** After that, ends the wait for their result. */
+	private Timer.Cancellable resultTimeout = Timer.Cancellable.NONE;
 
 	/** Whether other callers of this process were ahead, so that a batch is likely. */
 	private boolean queuedLocally;
@@ -158,30 +160,27 @@ final class Acquisition implements Contender.Caller {
 	 * be about to learn who holds the lock, or to leave it to this one.
 	 */
 	private void timedOutBehindOthers() {
-		CompletableFuture<?> explanation = askCallersAhead();
-		if (explanation.isDone()) {
+		CompletableFuture<?> result = requestResultFromFirstCallers();
+		if (result.isDone()) {
 			giveUpIfStillBehind();
 			return;
 		}
 		Runnable giveUp = () -> runOrFail(this::giveUpIfStillBehind);
 		// in a later task, so that a caller that gives up has left the queues
-		explanation.thenRunAsync(giveUp, this.quorum.loop()::executeForCaller);
-		this.explanationTimeout = this.quorum.loop().scheduleForCaller(giveUp, this.quorum.callTimeout());
+		result.thenRunAsync(giveUp, this.quorum.loop()::executeForCaller);
+		this.resultTimeout = this.quorum.loop().scheduleForCaller(giveUp, this.quorum.callTimeout());
 	}
 
-	private CompletableFuture<?> askCallersAhead() {
+	private CompletableFuture<?> requestResultFromFirstCallers() {
 		List<Acquisition> firsts = this.context.firstCallers(this.keys).toList();
 		if (!firsts.stream().allMatch(this.context.callers()::isFirstForAllKeys)) {
 			// one of them is queued for another key, so waiting might block a free one
 			return Futures.done();
 		}
-		LostRound lost = this.context.lostRoundOn(this.keys).orElse(null);
-		if (lost != null) {
-			return lost.holderResolved();
-		}
-		// complete at once if one of them holds the lock
-		return CompletableFuture
-			.anyOf(firsts.stream().map((first) -> first.contender.explain()).toArray(CompletableFuture[]::new));
+		Set<String> requested = new HashSet<>(this.keys);
+		return CompletableFuture.anyOf(firsts.stream()
+			.map((first) -> first.contender.requestResultFor(requested))
+			.toArray(CompletableFuture[]::new));
 	}
 
 	private void giveUpIfStillBehind() {
@@ -270,7 +269,7 @@ final class Acquisition implements Contender.Caller {
 	private void stopWaiting() {
 		this.doneWaiting = true;
 		this.queueTimeout.cancel();
-		this.explanationTimeout.cancel();
+		this.resultTimeout.cancel();
 		this.contender.stop();
 	}
 

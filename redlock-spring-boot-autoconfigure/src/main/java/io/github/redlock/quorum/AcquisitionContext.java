@@ -82,9 +82,8 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 	 */
 	Optional<LostRound> lostRoundOn(List<String> keys) {
 		Set<String> requested = new HashSet<>(keys);
-		return firstCallers(keys).map((first) -> first.contender().latestLost())
+		return firstCallers(keys).map((first) -> first.contender().resultFor(requested))
 			.filter(Objects::nonNull)
-			.filter((lost) -> lost.appliesTo(requested))
 			.findFirst();
 	}
 

@@ -17,6 +17,7 @@
 package io.github.redlock.quorum.queue;
 
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
@@ -39,12 +40,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Competes with other processes for a lock, on behalf of the first caller in this one. It
  * runs round after round with the same ticket, until one is won or the caller gives up.
+ * It shares its results with the callers behind that one, which do not ask the masters.
  * Confined to the event loop.
  *
  * <pre>{@code
  * begin --> RetrySchedule --> awaitLimiter --> beginRound --> roundDecided --> succeed
- *                ^                                               |     |
- *                +------- time is left, or an extra round -------+     +-----> giveUp
+ *                ^                                               | lost
+ *                +------------------ delay ---------------- RetryPolicy -----> giveUp
  * }</pre>
  */
 public final class Contender {
@@ -72,9 +74,14 @@ public final class Contender {
 	/** The release that has ended the batch before this caller, if there was one. */
 	private CompletableFuture<?> precedingRelease = Futures.done();
 
-	private @Nullable LostRound latestLost;
+	/**
+	 * What the callers behind this one report if they time out: the latest round that is
+	 * lost or overdue, at first that of the previous contender. A win clears it.
+	 */
+	private @Nullable LostRound sharedResult;
 
-	private final CompletableFuture<@Nullable Void> explained = new CompletableFuture<>();
+	/** Completes once this contender knows why it has to wait, or stops. */
+	private final CompletableFuture<@Nullable Void> reasonKnown = new CompletableFuture<>();
 
 	public Contender(Caller caller, Quorum quorum, Tickets tickets, Announcements announcements,
 			RandomGenerator random) {
@@ -92,7 +99,7 @@ public final class Contender {
 	 * result applies until this one has its own
 	 */
 	public void begin(@Nullable Contender previous) {
-		this.latestLost = (previous != null) ? previous.latestLost : null;
+		this.sharedResult = (previous != null) ? previous.sharedResult : null;
 		this.schedule.begin();
 	}
 
@@ -107,7 +114,7 @@ public final class Contender {
 
 	// the limiter orders by time: a poll counts from now, or old waiters starve new ones
 	private void awaitLimiter() {
-		LostRound lost = ownLostRound();
+		LostRound lost = lastLostRound();
 		boolean poll = lost != null && lost.isProbablyTaken() && !this.schedule.mayBeFree();
 		long since = poll ? this.quorum.clocks().nanoTime() : this.caller.startNanos();
 		this.waitingRound = this.quorum.limiter()
@@ -121,18 +128,14 @@ public final class Contender {
 	}
 
 	private void limiterTimedOut() {
-		LostRound lost = ownLostRound();
-		if (lost != null && showsHolderOrFault(lost)) {
+		LostRound lost = lastLostRound();
+		if (lost != null && (lost.isProbablyTaken() || !lost.verdict().isContended())) {
 			this.caller.giveUp(lost);
 		}
 		else {
 			// a reservation or a split vote must not make a free lock look busy
 			this.caller.giveUpOverloaded();
 		}
-	}
-
-	private static boolean showsHolderOrFault(LostRound lost) {
-		return lost.isProbablyTaken() || !lost.verdict().isContended();
 	}
 
 	/**
@@ -145,24 +148,24 @@ public final class Contender {
 		if (this.caller.isCancelled()) {
 			return CompletableFuture.completedStage(Verdict.ABANDONED);
 		}
-		CompletableFuture<Verdict> ended = new CompletableFuture<>();
+		CompletableFuture<Verdict> placeFreed = new CompletableFuture<>();
 		this.caller.runOrFail(() -> {
 			this.rounds++;
 			this.schedule.roundBegins();
 			Round next = newRound();
 			this.round = next;
 			next.overdue().thenAccept((lost) -> {
-				ended.complete(lost.verdict());
+				placeFreed.complete(lost.verdict());
 				share(lost);
 			}).exceptionally(EventLoop::logFailure);
 			next.begin().thenAccept((verdict) -> {
 				// first, so that the next round can share a message with what follows
-				ended.complete(verdict);
+				placeFreed.complete(verdict);
 				this.caller.runOrFail(() -> roundDecided(next));
 			});
 		});
 		// if the step has thrown, the caller has failed
-		return this.caller.isDoneWaiting() ? CompletableFuture.completedStage(Verdict.ABANDONED) : ended;
+		return this.caller.isDoneWaiting() ? CompletableFuture.completedStage(Verdict.ABANDONED) : placeFreed;
 	}
 
 	private Round newRound() {
@@ -192,7 +195,7 @@ public final class Contender {
 		if (lost == null) {
 			this.quorum.acquisitionLogger().succeeded();
 			this.quorum.renewalLogger().succeeded();
-			this.latestLost = null;
+			this.sharedResult = null;
 			this.caller.succeed(Grant.first(decided, this.quorum.clocks().now()));
 			return;
 		}
@@ -225,36 +228,39 @@ public final class Contender {
 	}
 
 	private void share(LostRound lost) {
-		this.latestLost = lost;
-		// a caller without time left may be about to leave a free key to the next one
-		if (!this.explained.isDone() && this.caller.timeLeft().compareTo(Duration.ZERO) > 0) {
-			lost.holderResolved().thenRun(() -> this.explained.complete(null));
+		this.sharedResult = lost;
+		// without time left, this caller leaves soon, and the next may find its key free
+		if (!this.reasonKnown.isDone() && this.caller.timeLeft().compareTo(Duration.ZERO) > 0) {
+			lost.holderResolved().thenRun(() -> this.reasonKnown.complete(null));
 		}
 	}
 
 	/**
-	 * Return the latest round that was lost or is overdue, for the callers behind this
-	 * one. They do not ask the masters themselves.
-	 * @return the round, or {@code null} if there is none yet, or a later one was won
+	 * Return why a caller behind this one cannot acquire its keys.
+	 * @return a lost round, or {@code null} if none applies to them
 	 */
-	public @Nullable LostRound latestLost() {
-		return this.latestLost;
+	public @Nullable LostRound resultFor(Set<String> keys) {
+		return (this.sharedResult != null && this.sharedResult.appliesTo(keys)) ? this.sharedResult : null;
 	}
 
 	/**
-	 * Find out why this process must wait, because a caller behind this one has timed
-	 * out. After a batch, the first round then no longer waits for its turn.
-	 * @return a future that completes once {@link #latestLost()} shows the reason, or
-	 * this contender has stopped
+	 * Request a result for a caller that has timed out behind this one. After a batch,
+	 * the first round begins early for that purpose.
+	 * @return a future that completes once waiting for {@link #resultFor} is no longer
+	 * worthwhile, and at once if this contender has won
 	 */
-	public CompletableFuture<?> explain() {
+	public CompletableFuture<?> requestResultFor(Set<String> keys) {
+		LostRound known = resultFor(keys);
+		if (known != null) {
+			return known.holderResolved();
+		}
 		// a request in the message of the release would leave no gap for foreign clients
 		this.precedingRelease.thenRun(() -> {
 			if (this.rounds == 0) {
 				this.schedule.askWithin(Duration.ZERO);
 			}
 		}).exceptionally(EventLoop::logFailure);
-		return this.explained;
+		return this.reasonKnown;
 	}
 
 	/**
@@ -262,7 +268,7 @@ public final class Contender {
 	 * waiting.
 	 */
 	public void stop() {
-		this.explained.complete(null);
+		this.reasonKnown.complete(null);
 		this.schedule.end();
 		if (this.waitingRound != null) {
 			this.waitingRound.cancel();
@@ -287,13 +293,14 @@ public final class Contender {
 		}
 	}
 
-	// a round without a quorum has left the queues with its release
+	// a round without a quorum has left the queues with its release; an abandoned one may
+	// not have reached the masters
 	private boolean mayBeQueued() {
-		LostRound lost = ownLostRound();
+		LostRound lost = lastLostRound();
 		return this.ticket != 0 && (lost == null || lost.verdict() != Verdict.NO_QUORUM);
 	}
 
-	private @Nullable LostRound ownLostRound() {
+	private @Nullable LostRound lastLostRound() {
 		return (this.round != null) ? this.round.lost() : null;
 	}
 
