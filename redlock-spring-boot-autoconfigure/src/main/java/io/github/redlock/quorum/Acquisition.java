@@ -330,7 +330,7 @@ final class Acquisition implements Contender.Caller {
 			return;
 		}
 		if (this.held == null) {
-			round.loseIfUndecided();
+			round.revokeIfUndecided();
 			return;
 		}
 		this.held.lose();

@@ -101,10 +101,10 @@
  * </dl>
  * <h2>Where to change what</h2>
  * <ul>
- * <li>The back-off while masters fail: {@code RetryPolicy.backOff} for acquisitions, and
- * {@code LeaseKeeper.retryDelay} for renewals. Under contention, there is no back-off:
- * the next round depends on the replies and announcements of the masters (each wait is
- * limited to a second).
+ * <li>Whether a caller retries, and the back-off while masters fail: {@code RetryPolicy}
+ * for acquisitions, and {@code LeaseKeeper.retryDelay} for renewals. Under contention,
+ * there is no back-off: the next round depends on the replies and announcements of the
+ * masters (each wait is limited to a second).
  * <li>How long a round waits for masters that have timed out: {@code Round.above} and
  * {@code PendingRequest.expectsLateAnswer}.
  * <li>How long a split vote waits for slow masters: {@code RetryPolicy.splitTimeout}.

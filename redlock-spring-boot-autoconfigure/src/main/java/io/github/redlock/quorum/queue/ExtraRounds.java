@@ -65,6 +65,9 @@ final class ExtraRounds {
 	 * @return the delay, or {@code null} if the caller gets no further round
 	 */
 	@Nullable Duration nextDelay(LostRound lost) {
+		if (lost.holder() != null) {
+			return null;
+		}
 		long now = this.quorum.clocks().nanoTime();
 		Duration callTimeout = this.quorum.callTimeout();
 		this.losses++;
@@ -79,11 +82,9 @@ final class ExtraRounds {
 		if (this.losses > MIN_ROUNDS && !queuesMayDecide) {
 			return null;
 		}
-		// masters announce no grants: only a round soon shows that another process has
-		// won
-		Duration growing = Durations.min(FIRST_DELAY.plusNanos(now - this.start), callTimeout);
 		return switch (lost.verdict()) {
-			case BUSY, RESERVED, SPLIT -> (lost.holder() == null) ? growing : null;
+			// masters announce no grants, so only an early round reveals another winner
+			case BUSY, RESERVED, SPLIT -> Durations.min(FIRST_DELAY.plusNanos(now - this.start), callTimeout);
 			case MASTERS_UNSETTLED, CLOCKS_DIFFER -> callTimeout;
 			default -> null;
 		};

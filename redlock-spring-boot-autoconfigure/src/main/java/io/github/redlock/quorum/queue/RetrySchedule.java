@@ -39,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  * <li>Otherwise, it <i>pauses</i> for a time that no announcement shortens: a random
  * back-off if masters have failed, or a gap for a foreign holder.
  * </ul>
+ * Announcements count from {@link #roundBegins()}, not from the start of the wait. As
+ * with an event count, none is missed that overtakes the replies.
  */
 final class RetrySchedule {
 
@@ -125,6 +127,7 @@ final class RetrySchedule {
 
 	private void joined(Master master, @Nullable Integer ahead) {
 		if (ahead == null) {
+			// the master has failed, so it may announce nothing to this process
 			askWithin(this.quorum.nodeTimeout());
 			return;
 		}
@@ -179,7 +182,8 @@ final class RetrySchedule {
 	}
 
 	/**
-	 * Limit the current or the next wait for a turn, since the lock may be free.
+	 * Record that the lock {@link #mayBeFree()}, and limit the current or the next wait
+	 * for a turn. A pause is not shortened.
 	 */
 	void askWithin(Duration limit) {
 		this.mayBeFree = true;

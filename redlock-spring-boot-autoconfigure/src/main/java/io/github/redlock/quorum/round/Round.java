@@ -242,8 +242,7 @@ public final class Round {
 		this.voting = false;
 		try {
 			if (!this.verdict.isDone() && decision != Verdict.WON) {
-				// a process keeps its place only if a majority has voted
-				release(decision.isContended() || decision == Verdict.UNCONFIRMED);
+				release(decision.keepsPlaceInQueues());
 			}
 		}
 		finally {
@@ -260,9 +259,10 @@ public final class Round {
 	}
 
 	/**
-	 * End this round as a split vote, unless it has a verdict. The process stays queued.
+	 * End this round because an operator removes its lock, unless it has a verdict. It
+	 * counts as a split vote, so the process stays queued.
 	 */
-	public void loseIfUndecided() {
+	public void revokeIfUndecided() {
 		decide(Verdict.SPLIT);
 	}
 

@@ -76,4 +76,12 @@ public enum Verdict {
 		return this == BUSY || this == RESERVED || this == SPLIT;
 	}
 
+	/**
+	 * Return whether the process stays in the queues of the masters. After other faults,
+	 * it backs off, and would keep a free lock from the processes behind it.
+	 */
+	boolean keepsPlaceInQueues() {
+		return isContended() || this == UNCONFIRMED;
+	}
+
 }
