@@ -93,6 +93,29 @@ class LateRepliesTests {
 	}
 
 	@Test
+	void callerBehindReportsTheMissingQuorumAtOnceAfterTheFirstOneIsCancelled() {
+		this.fleet.stallMasters(Duration.ofMillis(900));
+		CompletableFuture<Lease> first = acquire(PATIENT);
+		CompletableFuture<Lease> second = acquire(PATIENT);
+		this.world.run(Duration.ofMillis(60));
+		first.cancel(false);
+		assertFindsNoQuorum(acquire(PATIENT.withWaitFor(Duration.ZERO)));
+		assertAcquiresWithin(Duration.ofMillis(1500), second);
+	}
+
+	@Test
+	void callerBehindReportsALateGrantRatherThanABusyLock() {
+		LockOptions tooShort = PATIENT.withLease(Duration.ofMillis(10));
+		this.fleet.raiseLatencyTo(Duration.ofMillis(20));
+		acquire(tooShort);
+		this.world.run(Duration.ofMillis(200));
+		assertThat(acquire(tooShort.withWaitFor(Duration.ZERO))).failsWithin(Duration.ZERO)
+			.withThrowableThat()
+			.withCauseInstanceOf(QuorumUnavailableException.class)
+			.withMessageContainingAll("was granted too late", "0 rounds");
+	}
+
+	@Test
 	void callerForSeveralKeysReportsTheMissingQuorumToo() {
 		this.fleet.stallMasters(Duration.ofMillis(900));
 		acquire(PATIENT);

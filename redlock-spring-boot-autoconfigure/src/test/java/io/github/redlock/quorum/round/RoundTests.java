@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 
 import io.github.redlock.Lease;
 import io.github.redlock.LockBusyException;
+import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.quorum.LockOptions;
 import io.github.redlock.quorum.QuorumLocks;
 import io.github.redlock.quorum.QuorumObserver;
@@ -51,6 +52,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
@@ -433,9 +435,13 @@ class RoundTests implements Clocks {
 			.withMessageContainingAll("is held by one", "2 rounds");
 	}
 
-	@Test
-	void lockThatWasLeftOnOneMasterCostsASingleAttemptNoFurtherRound() {
-		CompletableFuture<Lease> attempt = singleAttempt(List.of(heldBy("crashed"), heldBy("one"), this.master));
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void singleAttemptLearnsTheHolderOfABareMajorityInOneRound(boolean reserved) {
+		RecordingMaster minority = reserved
+				? RecordingMaster.answering(new Reserved(Duration.ofSeconds(1), 1, QueueState.NONE))
+				: heldBy("crashed");
+		CompletableFuture<Lease> attempt = singleAttempt(List.of(minority, heldBy("one"), this.master));
 		this.master.acquired.complete(heldBy("one").acquired.join());
 		assertThat(attempt).failsWithin(Duration.ZERO)
 			.withThrowableThat()
@@ -443,13 +449,16 @@ class RoundTests implements Clocks {
 	}
 
 	@Test
-	void singleAttemptLearnsTheHolderOfABareMajorityWhileAnotherProcessWaits() {
-		RecordingMaster reserving = RecordingMaster.answering(new Reserved(Duration.ofSeconds(1), 1, QueueState.NONE));
-		CompletableFuture<Lease> attempt = singleAttempt(List.of(reserving, heldBy("one"), this.master));
-		this.master.acquired.complete(heldBy("one").acquired.join());
-		assertThat(attempt).failsWithin(Duration.ZERO)
+	void callerBehindReportsAnUnconfirmedTokenRatherThanABusyLock() {
+		List<RecordingMaster> masters = List.of(granting(1), granting(2), granting(3));
+		masters.forEach((master) -> master.confirmed.complete(false));
+		QuorumLocks locks = locks(masters);
+		LockOptions patient = new LockOptions(REQUEST.lease(), Duration.ofMinutes(1));
+		assertThat(locks.acquireAsync(REQUEST.keys(), patient)).isNotDone();
+		assertThat(locks.acquireAsync(REQUEST.keys(), patient.withWaitFor(Duration.ZERO))).failsWithin(Duration.ZERO)
 			.withThrowableThat()
-			.withMessageContainingAll("is held by one", "1 round");
+			.withCauseInstanceOf(QuorumUnavailableException.class)
+			.withMessageContainingAll("was not confirmed", "0 rounds");
 	}
 
 	@Test
