@@ -17,10 +17,8 @@
 package io.github.redlock.quorum;
 
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -177,10 +175,12 @@ final class Acquisition implements Contender.Caller {
 			// one of them is queued for another key, so waiting might block a free one
 			return Futures.done();
 		}
-		Set<String> requested = new HashSet<>(this.keys);
-		return CompletableFuture.anyOf(firsts.stream()
-			.map((first) -> first.contender.requestResultFor(requested))
-			.toArray(CompletableFuture[]::new));
+		LostRound known = this.context.lostRoundOn(this.keys).orElse(null);
+		if (known != null) {
+			return known.holderResolved();
+		}
+		return CompletableFuture
+			.anyOf(firsts.stream().map((first) -> first.contender.requestResult()).toArray(CompletableFuture[]::new));
 	}
 
 	private void giveUpIfStillBehind() {

@@ -82,8 +82,9 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 	 */
 	Optional<LostRound> lostRoundOn(List<String> keys) {
 		Set<String> requested = new HashSet<>(keys);
-		return firstCallers(keys).map((first) -> first.contender().resultFor(requested))
+		return firstCallers(keys).map((first) -> first.contender().sharedResult())
 			.filter(Objects::nonNull)
+			.filter((lost) -> lost.appliesTo(requested))
 			.findFirst();
 	}
 

@@ -51,7 +51,7 @@ final class LockFailures {
 	}
 
 	/**
-	 * Report a lost round, which may be that of another caller for the same keys.
+	 * Report a lost round, which may be that of a caller ahead in this process.
 	 * @param rounds how many rounds this caller has had itself
 	 */
 	static RedLockException gaveUp(List<String> keys, LostRound lost, Duration waited, int rounds, Quorum quorum) {

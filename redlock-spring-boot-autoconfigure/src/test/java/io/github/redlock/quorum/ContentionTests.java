@@ -129,6 +129,17 @@ class ContentionTests {
 	}
 
 	@Test
+	void singleAttemptReportsThatHolderEvenIfThisProcessHoldsItsOtherKey() {
+		QuorumLocks process = processThatLearnsLateWhoHoldsA();
+		assertThat(process.acquireAsync(List.of("b"), PATIENT)).isCompleted();
+		process.acquireAsync(List.of("a"), PATIENT);
+		this.world.run(Duration.ofMillis(10));
+		CompletableFuture<Lease> behind = process.acquireAsync(BOTH, ONCE);
+		this.world.run(Duration.ofMillis(90));
+		assertReportsTheHolder(behind);
+	}
+
+	@Test
 	void singleAttemptsReportTheHolderDuringAllRoundsOfTheCallerAhead() {
 		QuorumLocks process = processThatLearnsLateWhoHoldsA();
 		process.acquireAsync(List.of("a"), PATIENT);

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 import io.github.redlock.Lease;
+import io.github.redlock.LockBusyException;
 import io.github.redlock.QuorumUnavailableException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -113,6 +114,18 @@ class LateRepliesTests {
 			.withThrowableThat()
 			.withCauseInstanceOf(QuorumUnavailableException.class)
 			.withMessageContainingAll("was granted too late", "0 rounds");
+	}
+
+	@Test
+	void lateGrantIsNotReportedForAnotherKey() {
+		this.fleet.raiseLatencyTo(Duration.ofMillis(20));
+		CompletableFuture<Lease> first = acquire(PATIENT.withLease(Duration.ofMillis(10)));
+		this.locks.acquireAsync(List.of("a", "b"), PATIENT);
+		this.world.run(Duration.ofMillis(200));
+		first.cancel(false);
+		CompletableFuture<Lease> behind = this.locks.acquireAsync(List.of("b"), PATIENT.withWaitFor(Duration.ZERO));
+		this.world.run(Duration.ofMillis(200));
+		assertThat(behind).failsWithin(Duration.ZERO).withThrowableThat().withCauseInstanceOf(LockBusyException.class);
 	}
 
 	@Test

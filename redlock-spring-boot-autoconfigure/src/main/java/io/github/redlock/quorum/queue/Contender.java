@@ -17,7 +17,6 @@
 package io.github.redlock.quorum.queue;
 
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
@@ -71,13 +70,9 @@ public final class Contender {
 
 	private int rounds;
 
-	/** The release that has ended the batch before this caller, if there was one. */
+	/** The release that ended the batch before this caller, if there was one. */
 	private CompletableFuture<?> precedingRelease = Futures.done();
 
-	/**
-	 * What the callers behind this one report if they time out: the latest round that is
-	 * lost or overdue, at first that of the previous contender. A win clears it.
-	 */
 	private @Nullable LostRound sharedResult;
 
 	/** Completes once this contender knows why it has to wait, or stops. */
@@ -236,24 +231,21 @@ public final class Contender {
 	}
 
 	/**
-	 * Return why a caller behind this one cannot acquire its keys.
-	 * @return a lost round, or {@code null} if none applies to them
+	 * Return what the callers behind this one report if they time out.
+	 * @return the latest round that is lost or overdue, initially that of the previous
+	 * contender; {@code null} if there is none, or after a win
 	 */
-	public @Nullable LostRound resultFor(Set<String> keys) {
-		return (this.sharedResult != null && this.sharedResult.appliesTo(keys)) ? this.sharedResult : null;
+	public @Nullable LostRound sharedResult() {
+		return this.sharedResult;
 	}
 
 	/**
 	 * Request a result for a caller that has timed out behind this one. After a batch,
 	 * the first round begins early for that purpose.
-	 * @return a future that completes once waiting for {@link #resultFor} is no longer
-	 * worthwhile, and at once if this contender has won
+	 * @return a future that completes once waiting for {@link #sharedResult()} is no
+	 * longer worthwhile, and at once if this contender has won
 	 */
-	public CompletableFuture<?> requestResultFor(Set<String> keys) {
-		LostRound known = resultFor(keys);
-		if (known != null) {
-			return known.holderResolved();
-		}
+	public CompletableFuture<?> requestResult() {
 		// a request in the message of the release would leave no gap for foreign clients
 		this.precedingRelease.thenRun(() -> {
 			if (this.rounds == 0) {

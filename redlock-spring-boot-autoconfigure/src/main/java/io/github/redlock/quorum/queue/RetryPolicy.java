@@ -26,8 +26,8 @@ import io.github.redlock.quorum.time.Durations;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a {@link Contender} gets another round, and how long it waits for it at
- * most. Its {@link RetrySchedule} does the waiting.
+ * Decides whether a {@link Contender} gets another round, and the maximum delay before
+ * it. Its {@link RetrySchedule} does the waiting.
  * <p>
  * A caller retries until its wait time has elapsed. It may then get {@link ExtraRounds}.
  */
@@ -43,7 +43,7 @@ final class RetryPolicy {
 
 	private final RandomGenerator random;
 
-	/** How many rounds in a row have failed for another reason than contention. */
+	/** How many rounds in a row have failed for a reason other than contention. */
 	private int failures;
 
 	/** How many rounds in a row have ended in a split vote. */

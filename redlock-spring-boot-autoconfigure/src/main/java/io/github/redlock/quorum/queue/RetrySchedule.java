@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * <li>Otherwise, it <i>pauses</i> for a time that no announcement shortens: a random
  * back-off if masters have failed, or a gap for a foreign holder.
  * </ul>
- * Announcements count from {@link #roundBegins()}, not from the start of the wait. As
- * with an event count, none is missed that overtakes the replies.
+ * Announcements count from {@link #roundBegins()}, not from the start of the wait. So an
+ * announcement that overtakes the replies is not missed.
  */
 final class RetrySchedule {
 

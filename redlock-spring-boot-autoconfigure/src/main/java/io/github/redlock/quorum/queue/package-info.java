@@ -61,7 +61,8 @@
  * requests reserves its free keys until the next one is due, or it would starve.
  * <li>A caller that gives up <b>leaves</b> the queues, or passes its place on to the next
  * caller for the same key. A caller that times out behind another one reports the last
- * lost round of that one, and waits for up to one call timeout for its replies.
+ * round that its process has lost for these keys, and waits for up to one call timeout
+ * for its replies.
  * <li>A caller whose wait time has elapsed gets <b>extra rounds</b> unless a majority
  * names the same holder, or there is no quorum. Their limit suffices to resolve a split
  * vote, and to evict crashed processes. Otherwise, all contenders could fail on a free

@@ -39,11 +39,11 @@ import org.jspecify.annotations.Nullable;
 public record LostRound(Verdict verdict, LockRequest request, Replies replies, CompletableFuture<?> allReplied) {
 
 	/**
-	 * Return whether the reason also applies to a request for other keys. A fault always
-	 * does, or it would look like a busy lock.
+	 * Return whether the reason also applies to another request. A missing quorum affects
+	 * all keys.
 	 */
 	public boolean appliesTo(Set<String> keys) {
-		return !this.verdict.isContended() || keys.containsAll(this.request.keys());
+		return this.verdict.isWithoutQuorum() || keys.containsAll(this.request.keys());
 	}
 
 	/**

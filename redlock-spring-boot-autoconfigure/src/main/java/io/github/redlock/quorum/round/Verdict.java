@@ -77,8 +77,9 @@ public enum Verdict {
 	}
 
 	/**
-	 * Return whether the process stays in the queues of the masters. After other faults,
-	 * it backs off, and would keep a free lock from the processes behind it.
+	 * Return whether the process stays in the queues of the masters. After most faults,
+	 * it leaves them, since its back-off would delay the processes behind it. An
+	 * unconfirmed token is an exception: it was this process's turn.
 	 */
 	boolean keepsPlaceInQueues() {
 		return isContended() || this == UNCONFIRMED;

@@ -19,8 +19,8 @@
  * {@link io.github.redlock.quorum.round.Round} asks for a lock, and its
  * {@link io.github.redlock.quorum.round.Replies} show the result. A
  * {@link io.github.redlock.quorum.round.LostRound} explains a failure. A {@code Claim} is
- * its part on one master. A {@link io.github.redlock.quorum.round.QuorumCall} asks any
- * question that has the answer yes or no. A
+ * a round's part on one master. A {@link io.github.redlock.quorum.round.QuorumCall} asks
+ * any question that has the answer yes or no. A
  * {@link io.github.redlock.quorum.round.MasterWatch} looks at all masters regularly:
  * {@code MasterAdmission} decides about those without data, and {@code ClockComparison}
  * finds clocks that were set.
