@@ -44,6 +44,10 @@ class SlowMasterTests {
 
 	private static final int TURNS = 100;
 
+	private static final int WARM_UPS = 30;
+
+	private static final int MEASUREMENTS = 12;
+
 	private final RedisMasters masters;
 
 	SlowMasterTests(RedisMasters masters) {
@@ -59,17 +63,19 @@ class SlowMasterTests {
 		String nodes = wires.stream().map(Wire::address).collect(Collectors.joining(","));
 		try (Instance one = Instance.start(nodes, "redlock.node-timeout=100ms");
 				Instance other = Instance.start(nodes, "redlock.node-timeout=100ms")) {
-			turns(one, other);
+			// in cold code, the time of the processes hides that of the slow master
+			IntStream.range(0, WARM_UPS).forEach((i) -> turns(one, other));
 			Duration usual = Duration.ZERO;
 			Duration slow = Duration.ZERO;
-			for (Wire wire : wires) {
+			for (int i = 0; i < MEASUREMENTS; i++) {
+				Wire wire = wires.get(i % wires.size());
 				usual = usual.plus(turns(one, other));
 				wire.delayAnswers(Duration.ofMillis(80));
 				slow = slow.plus(turns(one, other));
 				wire.delayAnswers(Duration.ZERO);
 			}
 			System.out.printf("contended turns: %d ms, with a slow master %d ms%n", usual.toMillis(), slow.toMillis());
-			assertThat(slow).isLessThan(usual.multipliedBy(2));
+			assertThat(slow).isLessThan(usual.multipliedBy(3).dividedBy(2));
 		}
 		finally {
 			wires.forEach(Wire::close);
