@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.github.redlock.RedLockException;
 import io.github.redlock.quorum.master.LockRequest;
@@ -68,11 +69,8 @@ final class Acquisition implements Contender.Caller {
 
 	private final CompletableFuture<HeldLease> outcome = new CompletableFuture<>();
 
-	/** Ends the wait time while other callers are ahead. */
+	/** While other callers are ahead, ends the wait time, then the wait for a reason. */
 	private Timer.Cancellable queueTimeout = Timer.Cancellable.NONE;
-
-	/** After that, ends the wait for their result. */
-	private Timer.Cancellable resultTimeout = Timer.Cancellable.NONE;
 
 	/** Whether other callers of this process were ahead, so that a batch is likely. */
 	private boolean queuedLocally;
@@ -158,36 +156,52 @@ final class Acquisition implements Contender.Caller {
 	 * be about to learn who holds the lock, or to leave it to this one.
 	 */
 	private void timedOutBehindOthers() {
-		CompletableFuture<?> result = requestResultFromFirstCallers();
-		if (result.isDone()) {
+		LostRound lost = this.context.lostRoundOn(this.keys).orElse(null);
+		CompletableFuture<?> reasonKnown = (lost != null) ? lost.holderResolved() : CompletableFuture
+			.anyOf(otherFirstCallers().map(Acquisition::findReason).toArray(CompletableFuture[]::new));
+		if (reasonKnown.isDone()) {
 			giveUpIfStillBehind();
 			return;
 		}
 		Runnable giveUp = () -> runOrFail(this::giveUpIfStillBehind);
 		// in a later task, so that a caller that gives up has left the queues
-		result.thenRunAsync(giveUp, this.quorum.loop()::executeForCaller);
-		this.resultTimeout = this.quorum.loop().scheduleForCaller(giveUp, this.quorum.callTimeout());
+		reasonKnown.thenRunAsync(giveUp, this.quorum.loop()::executeForCaller);
+		this.queueTimeout = this.quorum.loop().scheduleForCaller(giveUp, this.quorum.callTimeout());
 	}
 
-	private CompletableFuture<?> requestResultFromFirstCallers() {
-		List<Acquisition> firsts = this.context.firstCallers(this.keys).toList();
-		if (!firsts.stream().allMatch(this.context.callers()::isFirstForAllKeys)) {
-			// one of them is queued for another key, so waiting might block a free one
+	/**
+	 * Find out why this caller blocks one that has timed out behind it.
+	 * @return a signal that this one holds the lock, keeps waiting for it, or has left
+	 */
+	private CompletableFuture<?> findReason() {
+		if (this.context.callers().isFirstForAllKeys(this)) {
+			this.contender.beginFirstRoundEarly();
+		}
+		else if (timeLeft().compareTo(Duration.ZERO) > 0) {
+			// it is queued for another key, so it does not ask the masters
 			return Futures.done();
 		}
-		LostRound known = this.context.lostRoundOn(this.keys).orElse(null);
-		if (known != null) {
-			return known.holderResolved();
-		}
-		return CompletableFuture
-			.anyOf(firsts.stream().map((first) -> first.contender.requestResult()).toArray(CompletableFuture[]::new));
+		return this.contender.reasonKnown();
 	}
 
 	private void giveUpIfStillBehind() {
-		if (!this.doneWaiting && !this.context.callers().isFirstForAllKeys(this)) {
-			this.context.lostRoundOn(this.keys)
-				.ifPresentOrElse(this::giveUp, () -> fail(LockFailures.busyHere(this.keys, elapsed(), this.context)));
+		if (this.doneWaiting || this.context.callers().isFirstForAllKeys(this)) {
+			return;
 		}
+		LostRound lost = this.context.lostRoundOn(this.keys).orElse(null);
+		if (lost != null) {
+			giveUp(lost);
+		}
+		else if (otherFirstCallers().allMatch((first) -> first.contender.isFirstRoundInLimiter())) {
+			giveUpOverloaded();
+		}
+		else {
+			fail(LockFailures.busyHere(this.keys, elapsed(), this.context));
+		}
+	}
+
+	private Stream<Acquisition> otherFirstCallers() {
+		return this.context.firstCallers(this.keys).filter((first) -> first != this);
 	}
 
 	@Override
@@ -269,7 +283,6 @@ final class Acquisition implements Contender.Caller {
 	private void stopWaiting() {
 		this.doneWaiting = true;
 		this.queueTimeout.cancel();
-		this.resultTimeout.cancel();
 		this.contender.stop();
 	}
 

@@ -18,6 +18,7 @@ package io.github.redlock.quorum;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -77,15 +78,16 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 	}
 
 	/**
-	 * Return a round that explains why keys cannot be acquired. Only the first caller of
-	 * a key asks the masters, so it alone knows of a holder or an outage.
+	 * Return a round that explains why keys cannot be acquired, preferably one that names
+	 * the holder. Only the first caller of a key asks the masters, so it alone knows of a
+	 * holder or an outage.
 	 */
 	Optional<LostRound> lostRoundOn(List<String> keys) {
 		Set<String> requested = new HashSet<>(keys);
 		return firstCallers(keys).map((first) -> first.contender().sharedResult())
 			.filter(Objects::nonNull)
 			.filter((lost) -> lost.appliesTo(requested))
-			.findFirst();
+			.min(Comparator.comparing((lost) -> lost.holder() == null));
 	}
 
 	Stream<Acquisition> firstCallers(List<String> keys) {

@@ -75,7 +75,6 @@ public final class Contender {
 
 	private @Nullable LostRound sharedResult;
 
-	/** Completes once this contender knows why it has to wait, or stops. */
 	private final CompletableFuture<@Nullable Void> reasonKnown = new CompletableFuture<>();
 
 	public Contender(Caller caller, Quorum quorum, Tickets tickets, Announcements announcements,
@@ -224,7 +223,6 @@ public final class Contender {
 
 	private void share(LostRound lost) {
 		this.sharedResult = lost;
-		// without time left, this caller leaves soon, and the next may find its key free
 		if (!this.reasonKnown.isDone() && this.caller.timeLeft().compareTo(Duration.ZERO) > 0) {
 			lost.holderResolved().thenRun(() -> this.reasonKnown.complete(null));
 		}
@@ -240,19 +238,29 @@ public final class Contender {
 	}
 
 	/**
-	 * Request a result for a caller that has timed out behind this one. After a batch,
-	 * the first round begins early for that purpose.
-	 * @return a future that completes once waiting for {@link #sharedResult()} is no
-	 * longer worthwhile, and at once if this contender has won
+	 * Return the signal for callers that have timed out behind this one. It completes
+	 * when this contender stops, or has a {@link #sharedResult()} and time left. Without
+	 * time left, it stops soon, and the next caller may find its own keys free.
 	 */
-	public CompletableFuture<?> requestResult() {
+	public CompletableFuture<?> reasonKnown() {
+		return this.reasonKnown;
+	}
+
+	/**
+	 * Stop awaiting the turn after {@link #rejoinQueues}, since only a round reveals the
+	 * holder. A pause for a foreign holder continues.
+	 */
+	public void beginFirstRoundEarly() {
 		// a request in the message of the release would leave no gap for foreign clients
 		this.precedingRelease.thenRun(() -> {
 			if (this.rounds == 0) {
 				this.schedule.askWithin(Duration.ZERO);
 			}
 		}).exceptionally(EventLoop::logFailure);
-		return this.reasonKnown;
+	}
+
+	public boolean isFirstRoundInLimiter() {
+		return this.rounds == 0 && this.waitingRound != null;
 	}
 
 	/**

@@ -1,0 +1,147 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.quorum;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+import io.github.redlock.Lease;
+import io.github.redlock.LockBusyException;
+import io.github.redlock.QuorumUnavailableException;
+import org.assertj.core.api.ThrowableAssertAlternative;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests for a caller whose wait time elapses behind other callers of its process.
+ */
+class QueuedCallerTests {
+
+	private static final LockOptions PATIENT = new LockOptions(PausedWorld.LEASE, Duration.ofMinutes(1));
+
+	private static final LockOptions ONCE = PATIENT.withWaitFor(Duration.ZERO);
+
+	private static final Duration ROUND_TRIP = Duration.ofMillis(1);
+
+	private static final Duration CALL_TIMEOUT = Duration.ofMillis(100);
+
+	private final PausedWorld world = new PausedWorld();
+
+	private final QuorumLocks process = this.world.process();
+
+	@BeforeEach
+	void delayReplies() {
+		this.world.slowDownMaster(ROUND_TRIP);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "a", "a b" })
+	void reportsTheHolderThatTheFirstRoundFinds(String keys) {
+		acquireElsewhere("a");
+		acquire("a", PATIENT);
+		assertThatFailure(acquire(keys, ONCE)).withMessageContaining("is held elsewhere");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "a", "a b" })
+	void reportsThatTheFirstRoundFindsNoQuorum(String keys) {
+		this.world.slowDownMaster(Duration.ofMinutes(1));
+		acquire("a c", PATIENT);
+		assertThatFailure(acquire(keys, ONCE)).isInstanceOf(QuorumUnavailableException.class);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "a", "a b" })
+	void acquiresFreeKeysIfTheCallerAheadFailsOnAnother(String keys) {
+		acquireElsewhere("c");
+		acquire("a c", ONCE);
+		CompletableFuture<Lease> behind = acquire(keys, ONCE);
+		this.world.run(CALL_TIMEOUT);
+		assertThat(behind).isCompleted();
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 2, 1000 })
+	void blocksNoFreeKeyWhileItAwaitsTheReason(int callers) {
+		acquireElsewhere("a");
+		acquire("a", PATIENT);
+		IntStream.range(0, callers).forEach((caller) -> acquire("a b", ONCE));
+		CompletableFuture<Lease> free = acquire("b", ONCE);
+		this.world.run(ROUND_TRIP.multipliedBy(5));
+		assertThat(free).isCompleted();
+	}
+
+	@Test
+	void failsAtOnceIfTheCallerAheadIsQueuedForAnotherKey() {
+		acquire("a", PATIENT);
+		acquire("a b", PATIENT);
+		assertThat(acquire("b", ONCE)).isCompletedExceptionally();
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "a b", "b a" })
+	void prefersAKnownHolderToAReservation(String keys) {
+		acquireElsewhere("b");
+		acquireElsewhere("c");
+		acquireElsewhere("a c");
+		acquire("a", PATIENT);
+		acquire("b", PATIENT);
+		this.world.run(CALL_TIMEOUT);
+		assertThatFailure(acquire(keys, ONCE)).withMessageContaining("is held elsewhere");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "a", "a b" })
+	void reportsTheOverloadIfTheCallerAheadCannotAsk(String keys) {
+		this.world.exhaustLimiter(this.process);
+		acquire("a", PATIENT);
+		assertThatFailure(acquire(keys, ONCE)).isInstanceOf(QuorumUnavailableException.class)
+			.withMessageStartingWith("The masters could not be asked");
+	}
+
+	@Test
+	void reportsALocalHolderDespiteTheOverload() {
+		acquire("b", PATIENT);
+		this.world.run(ROUND_TRIP);
+		this.world.exhaustLimiter(this.process);
+		acquire("a", PATIENT);
+		assertThatFailure(acquire("a b", ONCE)).isInstanceOf(LockBusyException.class)
+			.withMessageContaining("another caller in this instance");
+	}
+
+	private CompletableFuture<Lease> acquire(String keys, LockOptions options) {
+		return this.process.acquireAsync(List.of(keys.split(" ")), options);
+	}
+
+	private void acquireElsewhere(String keys) {
+		this.world.process().acquireAsync(List.of(keys.split(" ")), PATIENT);
+		this.world.run(ROUND_TRIP.multipliedBy(5));
+	}
+
+	private ThrowableAssertAlternative<?> assertThatFailure(CompletableFuture<Lease> caller) {
+		this.world.run(CALL_TIMEOUT);
+		assertThat(caller).isDone();
+		return assertThat(caller).failsWithin(Duration.ZERO).withThrowableThat().havingCause();
+	}
+
+}
