@@ -339,7 +339,7 @@ class ContentionTests {
 	// a longer hold lets the request expire, a shorter one withdraws it
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 700 })
-	void winnerLeavesTheQueueOfASlowMasterThatHasNotReceivedItsLastRequest(int holdMillis) {
+	void placeThatAWinnerHasLeftOnASlowMasterCostsOneReservationIfAnotherMasterFails(int holdMillis) {
 		this.world.addFastMasters();
 		CompletableFuture<Lease> holder = this.world.process().acquireAsync(List.of("a"), PATIENT);
 		QuorumLocks process = laterProcess();
@@ -353,6 +353,10 @@ class ContentionTests {
 		winner.getNow(null).closeAsync();
 		this.world.slowDownMaster(Duration.ZERO);
 		this.world.run(Duration.ofMillis(200));
+		this.world.crashFastMaster();
+		CompletableFuture<Lease> next = laterProcess().acquireAsync(List.of("a"), ONCE);
+		this.world.run(Duration.ofMillis(101));
+		assertThat(next).isCompleted();
 		assertThat(this.world.waiting("a")).isEmpty();
 	}
 

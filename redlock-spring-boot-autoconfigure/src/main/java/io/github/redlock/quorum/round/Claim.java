@@ -128,9 +128,6 @@ final class Claim {
 	void release(boolean stayQueued, Consumer<@Nullable Boolean> answer) {
 		boolean withdrawn = this.firstRequest != null && this.firstRequest.withdraw();
 		if ((withdrawn || reply() instanceof NotAsked) && this.lastRepair == null) {
-			if (wasWonAfterQueueing()) {
-				this.master.leaveQueues(this.round.request());
-			}
 			answer.accept(withdrawn ? Boolean.TRUE : null);
 		}
 		else if (needsRelease(stayQueued)) {
@@ -145,11 +142,6 @@ final class Claim {
 		else {
 			answer.accept(null);
 		}
-	}
-
-	// the process has had its turn, but a master that was not asked still queues it
-	private boolean wasWonAfterQueueing() {
-		return this.round.isWon() && this.round.replies().lastTicket() != 0;
 	}
 
 	private boolean needsRelease(boolean stayQueued) {

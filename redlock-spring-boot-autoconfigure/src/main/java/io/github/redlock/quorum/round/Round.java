@@ -332,10 +332,6 @@ public final class Round {
 		return new LostRound(reason, this.request, this.replies, this.allReplies);
 	}
 
-	boolean isWon() {
-		return this.verdict.getNow(null) == Verdict.WON;
-	}
-
 	public Replies replies() {
 		return this.replies;
 	}
