@@ -99,8 +99,8 @@ public final class LockTable {
 			}
 		}
 		boolean queued = request.ticket() != 0 && (holder != null || longestQueue > 0);
-		Reserved turn = queued ? enterQueues(request, holder != null, stored)
-				: new Reserved(Duration.ZERO, stored, new QueueState(longestQueue, 0));
+		Reserved turn = queued ? enterQueues(request, holder != null)
+				: new Reserved(Duration.ZERO, new QueueState(longestQueue, 0));
 		if (holder != null) {
 			return holder.describe(now, stored, turn.queue());
 		}
@@ -272,7 +272,7 @@ public final class LockTable {
 	 * @return for how long a free key is reserved for another process, and the largest
 	 * numbers in any of the queues
 	 */
-	private Reserved enterQueues(LockRequest request, boolean anyHeld, long token) {
+	private Reserved enterQueues(LockRequest request, boolean anyHeld) {
 		long now = this.clock.getAsLong();
 		long reserved = 0;
 		int others = 0;
@@ -295,7 +295,7 @@ public final class LockTable {
 				.filter((key) -> !isHeld(key))
 				.forEach((key) -> queue(key).markBlockedIfFirst(request.process(), now));
 		}
-		return new Reserved((reserved != ProcessQueue.INDEFINITELY) ? micros(reserved) : null, token,
+		return new Reserved((reserved != ProcessQueue.INDEFINITELY) ? micros(reserved) : null,
 				new QueueState(others, last));
 	}
 

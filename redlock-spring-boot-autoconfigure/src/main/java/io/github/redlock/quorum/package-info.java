@@ -105,7 +105,7 @@
  * for acquisitions, and {@code LeaseKeeper.retryDelay} for renewals. Under contention,
  * there is no back-off: the next round depends on the replies and announcements of the
  * masters (each wait is limited to a second).
- * <li>How long a round waits for masters that have timed out: {@code Round.above} and
+ * <li>How long a round waits for masters that have timed out: {@code Round.create} and
  * {@code PendingRequest.expectsLateAnswer}.
  * <li>How long a split vote waits for slow masters: {@code RetryPolicy.splitTimeout}.
  * <li>How often a suspended master is pinged, and a release retried:

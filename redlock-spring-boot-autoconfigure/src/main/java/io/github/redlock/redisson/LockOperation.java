@@ -139,7 +139,7 @@ record LockOperation<R>(String name, LockRequest request, long[] arguments, bool
 				new Recovering(Duration.ofMillis(number(parts, 1)), Duration.ofMillis(number(parts, 2)));
 			case "new" -> new NewMaster(number(parts, 1), Duration.ofMillis(number(parts, 2)));
 			case "released" -> new AcquireReply.AlreadyReleased();
-			case "reserved" -> new Reserved(remaining(parts), number(parts, 2), queue(parts, 3));
+			case "reserved" -> new Reserved(remaining(parts), queue(parts, 2));
 			case "unreplicated" -> new Unreplicated();
 			default -> throw new IllegalArgumentException(reply);
 		};

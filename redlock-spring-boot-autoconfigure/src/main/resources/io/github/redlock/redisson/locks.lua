@@ -427,7 +427,7 @@ local function occupancy(time)
     end
     if reserved > 0 then
       remaining = reserved < math.huge and math.ceil(reserved / 1000) or -1
-      return string.format('reserved %.0f %.0f %.0f %.0f', remaining, largest_token, others, largest_ticket)
+      return string.format('reserved %.0f %.0f %.0f', remaining, others, largest_ticket)
     end
     if not inspection then
       for i = first, last do
@@ -498,7 +498,7 @@ end
 --   granted token ticket                                    only the first word if the token is the proposed one and nobody is waiting
 --   held ms token holder others ticket lease name           by others: the ms left of the last held lock or -1, the largest token,
 --                                                           and the owner and the value of that lock
---   reserved ms token others ticket                         free, but kept for another process for this long, or -1 if that one is blocked
+--   reserved ms others ticket                               free, but kept for another process for this long, or -1 if that one is blocked
 --   released                                                refused because of a tombstone
 -- or why this master does not vote:
 --   recovering ms step                                      in quarantine for this long; by how many ms the clock was set, or 0

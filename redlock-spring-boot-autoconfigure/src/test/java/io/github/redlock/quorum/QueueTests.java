@@ -717,7 +717,7 @@ class QueueTests implements InvocationHandler, Clocks {
 			return new Granted(1000);
 		}
 		if (this.reserved || this.reservedForBlockedProcess) {
-			return new Reserved(this.reserved ? LEASE : null, 0, QueueState.NONE);
+			return new Reserved(this.reserved ? LEASE : null, QueueState.NONE);
 		}
 		return (this.holder != null) ? new Busy(null, 0, this.holder, QueueState.NONE, "instance " + this.holder, false)
 				: new NotAsked("it is away", Duration.ZERO);

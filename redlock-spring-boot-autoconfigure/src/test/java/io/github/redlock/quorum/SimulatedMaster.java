@@ -473,7 +473,7 @@ final class SimulatedMaster {
 
 	private AcquireReply grant(LockRequest request, long proposal) {
 		if (this.bug == PlantedBug.OVERTAKEN_NOT_QUEUED && request.ticket() < this.lastServed) {
-			return new Reserved(Duration.ofMillis(1), 0, QueueState.NONE);
+			return new Reserved(Duration.ofMillis(1), QueueState.NONE);
 		}
 		// with fast clocks, more rounds should collide
 		boolean ignored = (this.bug == PlantedBug.QUEUE_IGNORED || this.leaseDivisor > 1);

@@ -148,10 +148,9 @@ public sealed interface AcquireReply {
 	 *
 	 * @param remaining how long the keys remain reserved for another process, unless it
 	 * acquires them; {@code null} while it waits for further keys
-	 * @param token the largest fencing token that the master has stored for the keys
 	 * @param queue the queue, which now includes this process
 	 */
-	record Reserved(@Nullable Duration remaining, long token, QueueState queue) implements AcquireReply {
+	record Reserved(@Nullable Duration remaining, QueueState queue) implements AcquireReply {
 
 		/**
 		 * Return whether that process waits for further keys.

@@ -21,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 
-import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.round.Grant;
@@ -163,11 +162,9 @@ public final class Contender {
 	}
 
 	private Round newRound() {
-		long largestToken = (this.round != null) ? this.round.replies().max(AcquireReply::token) : 0;
 		// tokens count microseconds, so a range in every round could outrun the clock
 		LockRequest request = newRequest(this.caller.expectsBatch() ? Grant.MAX_BATCH_SIZE : 1);
-		return Round.above(largestToken, this.quorum, request, this.policy.splitTimeout(stepTimeout()),
-				this.caller.timeLeft());
+		return Round.create(this.quorum, request, this.policy.splitTimeout(stepTimeout()), this.caller.timeLeft());
 	}
 
 	private LockRequest newRequest(int tokens) {

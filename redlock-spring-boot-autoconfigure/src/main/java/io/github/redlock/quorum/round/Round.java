@@ -107,15 +107,13 @@ public final class Round {
 	}
 
 	/**
-	 * Create a round whose lease begins now, and whose tokens exceed a known one.
+	 * Create a round whose lease begins now.
 	 * @param timeLeft how long the caller can wait for late replies
 	 */
-	public static Round above(long token, Quorum quorum, LockRequest request, Duration splitTimeout,
-			Duration timeLeft) {
+	public static Round create(Quorum quorum, LockRequest request, Duration splitTimeout, Duration timeLeft) {
 		Moment now = quorum.clocks().now();
-		long time = quorum.agreedTime();
 		// if the time is unknown, the round chooses its token after the replies
-		long proposal = (time != 0) ? Math.max(time, token + request.tokens()) : 0;
+		long proposal = quorum.agreedTime();
 		Duration longest = Durations.divide(quorum.settings().validityOf(request.lease()), LATE_TIMEOUT_DIVISOR);
 		return new Round(quorum, request, now, proposal, splitTimeout, Durations.min(timeLeft, longest));
 	}

@@ -404,15 +404,6 @@ class RoundTests implements Clocks {
 	}
 
 	@Test
-	void returnsTheLargestTokenOfGrantsAndRefusals() {
-		Round round = round(quorum(List.of(granting(3), granting(7), this.master)), REQUEST);
-		this.loop.submit(round::begin);
-		assertThat(round.replies().max(AcquireReply::token)).isEqualTo(7);
-		this.master.acquired.complete(new Busy(Duration.ofSeconds(1), 8, "another", QueueState.NONE, null, false));
-		assertThat(round.replies().max(AcquireReply::token)).isEqualTo(8);
-	}
-
-	@Test
 	void endsASplitVoteWithoutAMasterThatIsSlow() {
 		RecordingMaster refusing = RecordingMaster
 			.answering(new Busy(Duration.ofSeconds(1), 1, "another", QueueState.NONE, null, false));
@@ -439,8 +430,7 @@ class RoundTests implements Clocks {
 	@ValueSource(booleans = { false, true })
 	void singleAttemptLearnsTheHolderOfABareMajorityInOneRound(boolean reserved) {
 		RecordingMaster minority = reserved
-				? RecordingMaster.answering(new Reserved(Duration.ofSeconds(1), 1, QueueState.NONE))
-				: heldBy("crashed");
+				? RecordingMaster.answering(new Reserved(Duration.ofSeconds(1), QueueState.NONE)) : heldBy("crashed");
 		CompletableFuture<Lease> attempt = singleAttempt(List.of(minority, heldBy("one"), this.master));
 		this.master.acquired.complete(heldBy("one").acquired.join());
 		assertThat(attempt).failsWithin(Duration.ZERO)
