@@ -19,6 +19,7 @@ package io.github.redlock.quorum;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 import io.github.redlock.Lease;
 import io.github.redlock.RedLockException;
@@ -64,6 +65,20 @@ class PassingOnTests {
 		this.holder.close();
 		assertThat(this.successor).isCompleted();
 		assertThat(this.world.holder("a")).isEqualTo(this.owner);
+	}
+
+	@Test
+	void doesNotPassOnALockAfterATenthOfItsLease() {
+		LockOptions brief = OPTIONS.withLease(MOMENT.multipliedBy(5));
+		List<CompletableFuture<Lease>> callers = Stream.generate(() -> this.process.acquireAsync(List.of("b"), brief))
+			.limit(3)
+			.toList();
+		callers.get(0).join().close();
+		Lease firstOfBatch = callers.get(1).join();
+		Duration validity = firstOfBatch.remaining();
+		this.world.run(MOMENT);
+		firstOfBatch.close();
+		assertThat(callers.get(2).join().remaining()).isEqualTo(validity);
 	}
 
 	@Test
