@@ -268,14 +268,14 @@ class ContentionTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(ints = { 1, 2, 5 })
-	void singleAttemptOutlastsAnOrphanedLockAndCrashedProcessesOnASlowMaster(int crashed) {
+	@CsvSource({ "1, 25", "2, 25", "5, 25", "2, 6", "2, 40", "2, 49" })
+	void singleAttemptOutlastsAnOrphanedLockAndCrashedProcessesOnASlowMaster(int crashed, int latencyMillis) {
 		this.world.addFastMasters();
 		this.world.orphanLock("a");
 		Lease holder = holdA();
 		IntStream.range(0, crashed).forEach((i) -> this.world.queueCrashedProcess("a", Duration.ofMillis(100)));
 		holder.close();
-		delayMaster(Duration.ofMillis(25));
+		delayMaster(Duration.ofMillis(latencyMillis));
 		CompletableFuture<Lease> attempt = laterProcess().acquireAsync(List.of("a"), ONCE);
 		this.world.run(Duration.ofMillis(500));
 		assertThat(attempt).succeedsWithin(Duration.ZERO);

@@ -91,12 +91,11 @@ final class RetryPolicy {
 	/**
 	 * Return how long a round waits for slow masters that could decide a split vote. At
 	 * first, it is faster to let the queues decide. If they have not, a minority may keep
-	 * an orphaned lock, so the next round waits for all masters. So does each extra
-	 * round, since it may be the last one.
+	 * an orphaned lock, so the next round waits for all masters.
 	 * @param longest the maximum
 	 */
 	Duration splitTimeout(Duration longest) {
-		if (this.splits > 0 || this.extraRounds != null) {
+		if (this.splits > 0) {
 			return longest;
 		}
 		Duration timeout = Durations.divide(this.quorum.nodeTimeout(), SPLIT_TIMEOUT_DIVISOR);
