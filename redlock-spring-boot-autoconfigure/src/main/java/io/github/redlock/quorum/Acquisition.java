@@ -152,38 +152,37 @@ final class Acquisition implements Contender.Caller {
 	}
 
 	/**
-	 * Give up, but first wait for up to one call timeout for the callers ahead. They may
-	 * be about to learn who holds the lock, or to leave it to this one.
+	 * Allow the callers ahead one more call timeout, even if the wait time is zero. They
+	 * may be about to learn who holds the lock, or to leave it to this caller.
 	 */
 	private void timedOutBehindOthers() {
 		LostRound lost = this.context.lostRoundOn(this.keys).orElse(null);
-		CompletableFuture<?> reasonKnown = (lost != null) ? lost.holderResolved() : CompletableFuture
-			.anyOf(otherFirstCallers().map(Acquisition::findReason).toArray(CompletableFuture[]::new));
-		if (reasonKnown.isDone()) {
+		CompletableFuture<?> settled = (lost != null) ? lost.holderResolved()
+				: CompletableFuture.anyOf(otherFirstCallers().map(this::prompt).toArray(CompletableFuture[]::new));
+		if (settled.isDone()) {
 			giveUpIfStillBehind();
 			return;
 		}
 		Runnable giveUp = () -> runOrFail(this::giveUpIfStillBehind);
 		// in a later task, so that a caller that gives up has left the queues
-		reasonKnown.thenRunAsync(giveUp, this.quorum.loop()::executeForCaller);
+		settled.thenRunAsync(giveUp, this.quorum.loop()::executeForCaller);
 		this.queueTimeout = this.quorum.loop().scheduleForCaller(giveUp, this.quorum.callTimeout());
 	}
 
 	/**
-	 * Find out why this caller blocks one that has timed out behind it.
-	 * @return a signal that this one holds the lock, keeps waiting for it, or has left
+	 * Prompt a caller ahead to ask the masters.
+	 * @return a signal that it holds the lock, keeps waiting for it, or has left
 	 */
-	private CompletableFuture<?> findReason() {
-		if (this.context.callers().isFirstForAllKeys(this)) {
-			this.contender.beginFirstRoundEarly();
+	private CompletableFuture<?> prompt(Acquisition ahead) {
+		if (this.context.callers().isFirstForAllKeys(ahead)) {
+			ahead.contender.beginFirstRoundEarly();
+			return ahead.contender.waitingOrStopped();
 		}
-		else if (timeLeft().compareTo(Duration.ZERO) > 0) {
-			// it is queued for another key, so it does not ask the masters
-			return Futures.done();
-		}
-		return this.contender.reasonKnown();
+		// it is queued for another key; without time left, it soon leaves or asks
+		return (ahead.timeLeft().compareTo(Duration.ZERO) > 0) ? Futures.done() : ahead.contender.waitingOrStopped();
 	}
 
+	// if this caller has become the first meanwhile, its contender has taken over
 	private void giveUpIfStillBehind() {
 		if (this.doneWaiting || this.context.callers().isFirstForAllKeys(this)) {
 			return;
@@ -257,8 +256,8 @@ final class Acquisition implements Contender.Caller {
 	}
 
 	/**
-	 * End without the lock. If the next caller requests the same key, it inherits the
-	 * place of this process in the queues of the masters.
+	 * End without the lock. If the next caller requests the same single key, it inherits
+	 * the place of this process in the queues of the masters.
 	 */
 	void fail(Throwable failure) {
 		if (this.doneWaiting) {

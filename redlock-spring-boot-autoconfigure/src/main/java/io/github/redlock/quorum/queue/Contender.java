@@ -74,7 +74,7 @@ public final class Contender {
 
 	private @Nullable LostRound sharedResult;
 
-	private final CompletableFuture<@Nullable Void> reasonKnown = new CompletableFuture<>();
+	private final CompletableFuture<@Nullable Void> waitingOrStopped = new CompletableFuture<>();
 
 	public Contender(Caller caller, Quorum quorum, Tickets tickets, Announcements announcements,
 			RandomGenerator random) {
@@ -134,31 +134,31 @@ public final class Contender {
 	/**
 	 * Begin a round. Only this caller waits for late replies: for the limiter and for the
 	 * callers behind it, an overdue round has found no quorum.
-	 * @return a future that frees the place in the limiter
+	 * @return a future that frees the slot in the limiter
 	 */
 	private CompletionStage<Verdict> beginRound() {
 		// the task that fails it may be waiting behind those of thousands of callers
 		if (this.caller.isCancelled()) {
 			return CompletableFuture.completedStage(Verdict.ABANDONED);
 		}
-		CompletableFuture<Verdict> placeFreed = new CompletableFuture<>();
+		CompletableFuture<Verdict> slotFreed = new CompletableFuture<>();
 		this.caller.runOrFail(() -> {
 			this.rounds++;
 			this.schedule.roundBegins();
 			Round next = newRound();
 			this.round = next;
 			next.overdue().thenAccept((lost) -> {
-				placeFreed.complete(lost.verdict());
+				slotFreed.complete(lost.verdict());
 				share(lost);
 			}).exceptionally(EventLoop::logFailure);
 			next.begin().thenAccept((verdict) -> {
 				// first, so that the next round can share a message with what follows
-				placeFreed.complete(verdict);
+				slotFreed.complete(verdict);
 				this.caller.runOrFail(() -> roundDecided(next));
 			});
 		});
 		// if the step has thrown, the caller has failed
-		return this.caller.isDoneWaiting() ? CompletableFuture.completedStage(Verdict.ABANDONED) : placeFreed;
+		return this.caller.isDoneWaiting() ? CompletableFuture.completedStage(Verdict.ABANDONED) : slotFreed;
 	}
 
 	private Round newRound() {
@@ -193,7 +193,8 @@ public final class Contender {
 		share(lost);
 		Duration timeLeft = this.caller.timeLeft();
 		if (lost.verdict() == Verdict.BUSY && timeLeft.compareTo(Duration.ZERO) <= 0) {
-			// a missing reply may confirm the holder, which makes extra rounds pointless
+			// a missing reply may confirm the holder, which makes extra rounds pointless;
+			// after a split vote, the next round awaits all replies instead
 			lost.holderResolved().thenRun(() -> this.caller.runOrFail(() -> retryOrGiveUp(lost, timeLeft)));
 		}
 		else {
@@ -220,8 +221,8 @@ public final class Contender {
 
 	private void share(LostRound lost) {
 		this.sharedResult = lost;
-		if (!this.reasonKnown.isDone() && this.caller.timeLeft().compareTo(Duration.ZERO) > 0) {
-			lost.holderResolved().thenRun(() -> this.reasonKnown.complete(null));
+		if (!this.waitingOrStopped.isDone() && this.caller.timeLeft().compareTo(Duration.ZERO) > 0) {
+			lost.holderResolved().thenRun(() -> this.waitingOrStopped.complete(null));
 		}
 	}
 
@@ -236,11 +237,12 @@ public final class Contender {
 
 	/**
 	 * Return the signal for callers that have timed out behind this one. It completes
-	 * when this contender stops, or has a {@link #sharedResult()} and time left. Without
-	 * time left, it stops soon, and the next caller may find its own keys free.
+	 * when this contender has lost a round and has time left, or when it stops, even
+	 * after a win. Without time left, it stops soon, and the next caller may find its own
+	 * keys free.
 	 */
-	public CompletableFuture<?> reasonKnown() {
-		return this.reasonKnown;
+	public CompletableFuture<?> waitingOrStopped() {
+		return this.waitingOrStopped;
 	}
 
 	/**
@@ -265,7 +267,7 @@ public final class Contender {
 	 * waiting.
 	 */
 	public void stop() {
-		this.reasonKnown.complete(null);
+		this.waitingOrStopped.complete(null);
 		this.schedule.end();
 		if (this.waitingRound != null) {
 			this.waitingRound.cancel();

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class ExtraRounds {
 
 	/** Enough to resolve a split vote, even if this process is slow. */
-	private static final int MIN_ROUNDS = 4;
+	private static final int ROUNDS_REGARDLESS_OF_TIME = 4;
 
 	/**
 	 * How many whole reservations it may take to evict crashed processes. One evicts the
@@ -79,7 +79,7 @@ final class ExtraRounds {
 			this.blockedSince = Objects.requireNonNullElse(this.blockedSince, now);
 			return (queuesMayDecide && now - this.blockedSince < callTimeout.toNanos()) ? callTimeout : null;
 		}
-		if (this.losses > MIN_ROUNDS && !queuesMayDecide) {
+		if (this.losses > ROUNDS_REGARDLESS_OF_TIME && !queuesMayDecide) {
 			return null;
 		}
 		return switch (lost.verdict()) {

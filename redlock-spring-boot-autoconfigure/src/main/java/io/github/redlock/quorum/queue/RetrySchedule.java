@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  * <li>After a refusal, even in a split vote, it <i>awaits its turn</i> until a deadline.
  * That is a second after the last round began, and replies and announcements can only
- * advance it. The wait ends at once if a majority of the masters is ready: each has
+ * make it earlier. The wait ends at once if a majority of the masters is ready: each has
  * announced that this process is next, or has granted the last round.
  * <li>Otherwise, it <i>pauses</i> for a time that no announcement shortens: a random
  * back-off if masters have failed, or a gap for a foreign holder.

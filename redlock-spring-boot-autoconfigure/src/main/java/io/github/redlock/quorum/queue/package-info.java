@@ -48,31 +48,32 @@
  * the round allocates a <b>token range</b>. The lock then passes on to the successor, the
  * next caller for the same keys, with the next token. At the end of this <b>batch</b>
  * ({@link io.github.redlock.quorum.round.Grant}), the lock is released. Along with the
- * release, the process takes a new ticket for its next caller, and rejoins the queue. The
- * replies count as announcements, so that caller usually needs a single round.
+ * release, the process takes a new ticket for its next caller, and <b>rejoins</b> the
+ * queue. The replies count as announcements, so that caller usually needs a single round.
  * <li>In a <b>split vote</b>, each contender wins only a minority. They release it, stay
  * in the queues, and the smallest ticket wins the next round. The first round waits only
  * briefly for slow masters. The next one waits for all, in case an orphaned lock has
  * caused the split.
  * </ol>
- * Four further concepts apply to other kinds of callers:
+ * Further concepts apply to other kinds of callers:
  * <ul>
  * <li>A first process that also waits for another key is <b>blocked</b>. Each of its
  * requests reserves its free keys until the next one is due, or it would starve.
  * <li>A caller that gives up <b>leaves</b> the queues, or passes its place on to the next
- * caller for the same key. A caller that times out behind another one reports the last
- * round that its process has lost for these keys, and waits for up to one call timeout
- * for its replies.
+ * caller for the same single key.
+ * <li>A caller that times out behind another one reports that one's <b>shared result</b>,
+ * its last lost round. It waits for up to one call timeout for it, and may get its turn
+ * meanwhile. Without a result, it reports an overload, or that local callers are ahead.
  * <li>A caller whose wait time has elapsed gets <b>extra rounds</b> unless a majority
- * names the same holder, or there is no quorum. Their limit suffices to resolve a split
- * vote, and to evict crashed processes. Otherwise, all contenders could fail on a free
- * lock.
+ * names the same holder, or too few masters answer. Their limit suffices to resolve a
+ * split vote, and to evict crashed processes. Otherwise, all contenders could fail on a
+ * free lock.
  * <li>A <b>foreign holder</b>, such as Redisson, ignores the queue. A caller that waits
- * for one listens to the releases of its first 16 keys. Its process then pauses after
- * each batch.
+ * for one listens to the releases of its first 16 keys. Its process then <b>pauses</b>
+ * after each batch.
  * </ul>
- * Round, owner, lease and fencing token are needed for any lock, contended or not. They
- * are explained in {@link io.github.redlock.quorum}.
+ * Round, owner, lease, fencing token, the timeouts and the limiter are needed for any
+ * lock, contended or not. They are explained in {@link io.github.redlock.quorum}.
  */
 @NullMarked
 package io.github.redlock.quorum.queue;

@@ -25,7 +25,8 @@ import io.github.redlock.quorum.time.Durations;
  *
  * @param nodeTimeout how long to wait for the answer of a master
  * @param retryMinDelay the initial upper bound of the random back-off between rounds, and
- * the pause after a first split vote, and before a repair is first retried
+ * the longest wait after a first split vote, and the pause before a repair is first
+ * retried
  * @param retryMaxDelay the highest such bound, and the longest pause before a renewal is
  * retried; between rounds, a second at most
  * @param maxLease the maximum lease that callers may request
