@@ -186,6 +186,22 @@ class StormTests {
 	}
 
 	@Test
+	void waiterBehindACrashedProcessRetriesBeforeThousandsOfLaterCallers() {
+		Lease holder = this.world.process().acquireAsync(List.of("a"), ONCE).join();
+		this.world.queueCrashedProcess("a");
+		holder.close();
+		this.world.run(Duration.ofMillis(1));
+		QuorumLocks locks = this.world.process();
+		LockOptions patient = ONCE.withWaitFor(Duration.ofMinutes(1));
+		CompletableFuture<Lease> waiter = locks.acquireAsync(List.of("a"), patient);
+		this.world.run(Duration.ofMillis(5));
+		this.world.slowDownMaster(TIME_PER_REQUEST);
+		IntStream.range(0, 4000).forEach((i) -> locks.acquireAsync(List.of("key:" + i), patient));
+		this.world.run(Duration.ofMillis(200));
+		assertThat(waiter).isCompleted();
+	}
+
+	@Test
 	void waiterClaimsExpiredLockAfterOneCycleOfThousandsOfPolls() {
 		QuorumLocks locks = this.world.process();
 		waitForHeldKeys(locks, Duration.ofMinutes(1));
