@@ -156,17 +156,28 @@ final class Acquisition implements Contender.Caller {
 	 * may be about to learn who holds the lock, or to leave it to this caller.
 	 */
 	private void timedOutBehindOthers() {
+		giveUpOnceSettled();
+		if (isStillBehind()) {
+			this.queueTimeout = this.quorum.loop()
+				.scheduleForCaller(() -> runOrFail(this::giveUpIfStillBehind), this.quorum.callTimeout());
+		}
+	}
+
+	// checks again after each signal, since another caller may be ahead by then
+	private void giveUpOnceSettled() {
+		if (!isStillBehind()) {
+			return;
+		}
 		LostRound lost = this.context.lostRoundOn(this.keys).orElse(null);
 		CompletableFuture<?> settled = (lost != null) ? lost.holderResolved()
 				: CompletableFuture.anyOf(otherFirstCallers().map(this::prompt).toArray(CompletableFuture[]::new));
 		if (settled.isDone()) {
 			giveUpIfStillBehind();
-			return;
 		}
-		Runnable giveUp = () -> runOrFail(this::giveUpIfStillBehind);
-		// in a later task, so that a caller that gives up has left the queues
-		settled.thenRunAsync(giveUp, this.quorum.loop()::executeForCaller);
-		this.queueTimeout = this.quorum.loop().scheduleForCaller(giveUp, this.quorum.callTimeout());
+		else {
+			// in a later task, so that a caller that gives up has left the queues
+			settled.thenRunAsync(() -> runOrFail(this::giveUpOnceSettled), this.quorum.loop()::executeForCaller);
+		}
 	}
 
 	/**
@@ -183,8 +194,12 @@ final class Acquisition implements Contender.Caller {
 	}
 
 	// if this caller has become the first meanwhile, its contender has taken over
+	private boolean isStillBehind() {
+		return !this.doneWaiting && !this.context.callers().isFirstForAllKeys(this);
+	}
+
 	private void giveUpIfStillBehind() {
-		if (this.doneWaiting || this.context.callers().isFirstForAllKeys(this)) {
+		if (!isStillBehind()) {
 			return;
 		}
 		LostRound lost = this.context.lostRoundOn(this.keys).orElse(null);

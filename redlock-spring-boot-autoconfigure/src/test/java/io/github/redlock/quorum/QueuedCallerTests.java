@@ -91,6 +91,33 @@ class QueuedCallerTests {
 		assertThat(free).isCompleted();
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "a, c, a b, c b", "b held, b held, b held" })
+	void acquiresAFreeKeyAfterSeveralCallersAheadHaveFailed(String callers) {
+		acquireElsewhere("held");
+		List.of(callers.split(", ")).forEach((keys) -> acquire(keys, ONCE));
+		CompletableFuture<Lease> free = acquire("b", ONCE);
+		this.world.run(ROUND_TRIP.multipliedBy(20));
+		assertThat(free).isCompleted();
+	}
+
+	@Test
+	void doesNotReportAShortBurstAsAnOverload() {
+		acquireElsewhere("a");
+		acquire("a c", ONCE);
+		acquire("a", ONCE);
+		CompletableFuture<Lease> last = acquire("a", ONCE);
+		IntStream.range(0, 50).forEach((other) -> acquire("other:" + other, PATIENT));
+		assertThatFailure(last).withMessageContaining("is held elsewhere");
+	}
+
+	@Test
+	void waitsOnlyOneCallTimeoutHoweverManyCallersAskBeforeIt() {
+		acquireElsewhere("a");
+		IntStream.range(0, 1000).forEach((other) -> acquire("a other:" + other, ONCE));
+		assertThatFailure(acquire("a b", ONCE)).isInstanceOf(LockBusyException.class);
+	}
+
 	@Test
 	void failsAtOnceIfTheCallerAheadIsQueuedForAnotherKey() {
 		acquire("a", PATIENT);
