@@ -69,7 +69,8 @@
 		<!-- an expression of JUnit's tags: see "Tests that take long" in CONTRIBUTING -->
 		<test.tags>!long &amp; !slow</test.tags>
 		<!-- these processes are short, and optimizing would take them more time than it saves -->
-		<test.jvm>-XX:TieredStopAtLevel=1</test.jvm>
+		<!-- that alone would shrink the code cache to 48 MB; the same applies to .mvn/jvm.config -->
+		<test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm>
 		<!-- the modules that have long tests say true -->
 		<test.long>false</test.long>
 
