@@ -85,7 +85,7 @@ public final class Replies {
 	/**
 	 * Return the largest of a number in all replies, such as a token, or zero.
 	 */
-	public long max(ToLongFunction<AcquireReply> number) {
+	long max(ToLongFunction<AcquireReply> number) {
 		long max = 0;
 		for (AcquireReply reply : this.replies) {
 			max = (reply != null) ? Math.max(max, number.applyAsLong(reply)) : max;
