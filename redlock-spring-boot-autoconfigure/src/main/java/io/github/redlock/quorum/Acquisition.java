@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 import io.github.redlock.RedLockException;
 import io.github.redlock.quorum.master.LockRequest;
@@ -32,7 +31,6 @@ import io.github.redlock.quorum.round.LostRound;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Round;
 import io.github.redlock.quorum.time.EventLoop;
-import io.github.redlock.quorum.time.Timer;
 import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
@@ -44,9 +42,7 @@ import org.jspecify.annotations.Nullable;
  * <li>The holder ahead of it passes the lock on ({@link #passOnOrRelease}).
  * <li>It becomes the first without the lock. Its {@link Contender}, the global half, then
  * asks the masters. Only the first caller asks, so a process has one ticket for a key.
- * <li>It is cancelled, or its wait time elapses. In the second case, it reports what the
- * first caller has learned from the masters. While it awaits that, it may still get its
- * turn.
+ * <li>It is cancelled, or its wait time elapses ({@link QueueTimeout}).
  * </ul>
  */
 final class Acquisition implements Contender.Caller {
@@ -69,8 +65,7 @@ final class Acquisition implements Contender.Caller {
 
 	private final CompletableFuture<HeldLease> outcome = new CompletableFuture<>();
 
-	/** While other callers are ahead, ends the wait time, then the wait for a reason. */
-	private Timer.Cancellable queueTimeout = Timer.Cancellable.NONE;
+	private final QueueTimeout queueTimeout;
 
 	/** Whether other callers of this process were ahead, so that a batch is likely. */
 	private boolean queuedLocally;
@@ -90,6 +85,7 @@ final class Acquisition implements Contender.Caller {
 		this.lease = options.leaseAfter(Duration.ZERO);
 		this.start = this.quorum.clocks().nanoTime();
 		this.contender = new Contender(this, this.quorum, context.tickets(), context.announcements(), context.random());
+		this.queueTimeout = new QueueTimeout(this, context);
 		this.observation = context.observer().acquiring(keys, options);
 		Futures.onCancel(this.outcome, (failure) -> this.quorum.loop().executeForCaller(() -> fail(failure)));
 	}
@@ -142,80 +138,12 @@ final class Acquisition implements Contender.Caller {
 			this.contender.begin(null);
 		}
 		else if (this.options.waitFor().isZero()) {
-			timedOutBehindOthers();
+			this.queueTimeout.expire();
 		}
 		else {
 			this.queuedLocally = true;
-			this.queueTimeout = this.quorum.loop()
-				.scheduleForCaller(() -> runOrFail(this::timedOutBehindOthers), timeLeft());
+			this.queueTimeout.expireAfter(timeLeft());
 		}
-	}
-
-	/**
-	 * Allow the callers ahead one more call timeout, even if the wait time is zero. They
-	 * may be about to learn who holds the lock, or to leave it to this caller.
-	 */
-	private void timedOutBehindOthers() {
-		giveUpOnceSettled();
-		if (isStillBehind()) {
-			this.queueTimeout = this.quorum.loop()
-				.scheduleForCaller(() -> runOrFail(this::giveUpIfStillBehind), this.quorum.callTimeout());
-		}
-	}
-
-	// checks again after each signal, since another caller may be ahead by then
-	private void giveUpOnceSettled() {
-		if (!isStillBehind()) {
-			return;
-		}
-		LostRound lost = this.context.lostRoundOn(this.keys).orElse(null);
-		CompletableFuture<?> settled = (lost != null) ? lost.holderResolved()
-				: CompletableFuture.anyOf(otherFirstCallers().map(this::prompt).toArray(CompletableFuture[]::new));
-		if (settled.isDone()) {
-			giveUpIfStillBehind();
-		}
-		else {
-			// in a later task, so that a caller that gives up has left the queues
-			settled.thenRunAsync(() -> runOrFail(this::giveUpOnceSettled), this.quorum.loop()::executeForCaller);
-		}
-	}
-
-	/**
-	 * Prompt a caller ahead to ask the masters.
-	 * @return a signal that it holds the lock, keeps waiting for it, or has left
-	 */
-	private CompletableFuture<?> prompt(Acquisition ahead) {
-		if (this.context.callers().isFirstForAllKeys(ahead)) {
-			ahead.contender.beginFirstRoundEarly();
-			return ahead.contender.waitingOrStopped();
-		}
-		// it is queued for another key; without time left, it soon leaves or asks
-		return (ahead.timeLeft().compareTo(Duration.ZERO) > 0) ? Futures.done() : ahead.contender.waitingOrStopped();
-	}
-
-	// if this caller has become the first meanwhile, its contender has taken over
-	private boolean isStillBehind() {
-		return !this.doneWaiting && !this.context.callers().isFirstForAllKeys(this);
-	}
-
-	private void giveUpIfStillBehind() {
-		if (!isStillBehind()) {
-			return;
-		}
-		LostRound lost = this.context.lostRoundOn(this.keys).orElse(null);
-		if (lost != null) {
-			giveUp(lost);
-		}
-		else if (otherFirstCallers().allMatch((first) -> first.contender.isFirstRoundInLimiter())) {
-			giveUpOverloaded();
-		}
-		else {
-			fail(LockFailures.busyHere(this.keys, elapsed(), this.context));
-		}
-	}
-
-	private Stream<Acquisition> otherFirstCallers() {
-		return this.context.firstCallers(this.keys).filter((first) -> first != this);
 	}
 
 	@Override
@@ -251,6 +179,10 @@ final class Acquisition implements Contender.Caller {
 	@Override
 	public void giveUpOverloaded() {
 		fail(LockFailures.notAsked(this.keys, elapsed(), this.quorum.limiter().waiting()));
+	}
+
+	void giveUpBehindOthers() {
+		fail(LockFailures.busyHere(this.keys, elapsed(), this.context));
 	}
 
 	@Override

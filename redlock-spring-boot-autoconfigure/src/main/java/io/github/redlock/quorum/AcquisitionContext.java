@@ -18,13 +18,9 @@ package io.github.redlock.quorum;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -32,7 +28,6 @@ import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.queue.Announcements;
 import io.github.redlock.quorum.queue.CallerQueues;
 import io.github.redlock.quorum.queue.Tickets;
-import io.github.redlock.quorum.round.LostRound;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.time.Durations;
 import org.jspecify.annotations.Nullable;
@@ -75,19 +70,6 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 			.filter((remaining) -> !remaining.isNegative())
 			.max(Duration::compareTo)
 			.orElse(null);
-	}
-
-	/**
-	 * Return a round that explains why keys cannot be acquired, preferably one that names
-	 * the holder. Only the first caller of a key asks the masters, so it alone knows of a
-	 * holder or an outage.
-	 */
-	Optional<LostRound> lostRoundOn(List<String> keys) {
-		Set<String> requested = new HashSet<>(keys);
-		return firstCallers(keys).map((first) -> first.contender().sharedResult())
-			.filter(Objects::nonNull)
-			.filter((lost) -> lost.appliesTo(requested))
-			.min(Comparator.comparing((lost) -> lost.holder() == null));
 	}
 
 	Stream<Acquisition> firstCallers(List<String> keys) {

@@ -28,6 +28,7 @@ import org.assertj.core.api.ThrowableAssertAlternative;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -119,10 +120,27 @@ class QueuedCallerTests {
 	}
 
 	@Test
-	void failsAtOnceIfTheCallerAheadIsQueuedForAnotherKey() {
+	void failsAtOnceIfTheCallerAheadIsQueuedBehindAHolder() {
 		acquire("a", PATIENT);
+		this.world.run(ROUND_TRIP);
 		acquire("a b", PATIENT);
 		assertThat(acquire("b", ONCE)).isCompletedExceptionally();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "60000, 60000", "60000, 0", "0, 60000", "60000, 70" })
+	void reportsAnOutageThroughAChainOfQueuedCallers(int firstWait, int secondWait) {
+		this.world.slowDownMaster(Duration.ofMinutes(1));
+		assertThatFailure(acquireBehindChain(firstWait, secondWait)).isInstanceOf(QuorumUnavailableException.class)
+			.withMessageStartingWith("No quorum");
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "60000, 60000", "60000, 0", "0, 60000", "60000, 70" })
+	void reportsAnOverloadThroughAChainOfQueuedCallers(int firstWait, int secondWait) {
+		this.world.exhaustLimiter(this.process);
+		assertThatFailure(acquireBehindChain(firstWait, secondWait)).isInstanceOf(QuorumUnavailableException.class)
+			.withMessageStartingWith("The masters could not be asked");
 	}
 
 	@ParameterizedTest
@@ -158,6 +176,13 @@ class QueuedCallerTests {
 
 	private CompletableFuture<Lease> acquire(String keys, LockOptions options) {
 		return this.process.acquireAsync(List.of(keys.split(" ")), options);
+	}
+
+	private CompletableFuture<Lease> acquireBehindChain(int firstWait, int secondWait) {
+		acquire("a", PATIENT.withWaitFor(Duration.ofMillis(firstWait)));
+		acquire("a b", PATIENT.withWaitFor(Duration.ofMillis(secondWait)));
+		acquire("b c", PATIENT);
+		return acquire("c", ONCE);
 	}
 
 	private void acquireElsewhere(String keys) {

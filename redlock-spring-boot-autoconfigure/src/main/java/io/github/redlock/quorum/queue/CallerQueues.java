@@ -16,13 +16,16 @@
 
 package io.github.redlock.quorum.queue;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
@@ -68,15 +71,41 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 	}
 
 	/**
-	 * Return whether a caller is the first in all of its queues.
+	 * Return whether a caller that has entered its queues is the first in all of them.
 	 */
 	public boolean isFirstForAllKeys(C caller) {
+		return anyAheadOf(caller) == null;
+	}
+
+	/**
+	 * Return whom a caller waits for: the first one in each of its queues. That one may
+	 * itself be queued for another key, and so on, as in a wait-for graph.
+	 * @param lookPast whether to replace such a queued caller by one that it waits for
+	 */
+	public List<C> blockers(C caller, Predicate<C> lookPast) {
+		List<C> blockers = new ArrayList<>();
+		Set<C> visited = new HashSet<>(Set.of(caller));
 		for (String key : caller.keys()) {
-			if (at(key, 0) != caller) {
-				return false;
+			C current = at(key, 0);
+			while (current != null && visited.add(current)) {
+				C ahead = lookPast.test(current) ? anyAheadOf(current) : null;
+				if (ahead == null) {
+					blockers.add(current);
+				}
+				current = ahead;
 			}
 		}
-		return true;
+		return blockers;
+	}
+
+	private @Nullable C anyAheadOf(C caller) {
+		for (String key : caller.keys()) {
+			C first = at(key, 0);
+			if (first != caller) {
+				return first;
+			}
+		}
+		return null;
 	}
 
 	/**

@@ -17,6 +17,11 @@
 package io.github.redlock.quorum.queue;
 
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
@@ -74,7 +79,7 @@ public final class Contender {
 
 	private @Nullable LostRound sharedResult;
 
-	private final CompletableFuture<@Nullable Void> waitingOrStopped = new CompletableFuture<>();
+	private final CompletableFuture<@Nullable Void> firstAttemptEnded = new CompletableFuture<>();
 
 	public Contender(Caller caller, Quorum quorum, Tickets tickets, Announcements announcements,
 			RandomGenerator random) {
@@ -221,33 +226,45 @@ public final class Contender {
 
 	private void share(LostRound lost) {
 		this.sharedResult = lost;
-		if (!this.waitingOrStopped.isDone() && this.caller.timeLeft().compareTo(Duration.ZERO) > 0) {
-			lost.holderResolved().thenRun(() -> this.waitingOrStopped.complete(null));
+		if (!this.firstAttemptEnded.isDone() && this.caller.hasTimeLeft()) {
+			lost.holderResolved().thenRun(() -> this.firstAttemptEnded.complete(null));
 		}
 	}
 
 	/**
-	 * Return what the callers behind this one report if they time out.
-	 * @return the latest round that is lost or overdue, initially that of the previous
-	 * contender; {@code null} if there is none, or after a win
+	 * Take over the result of another contender, so that the next one {@linkplain #begin
+	 * inherits} it.
 	 */
-	public @Nullable LostRound sharedResult() {
-		return this.sharedResult;
+	public void adopt(LostRound lost) {
+		this.sharedResult = lost;
 	}
 
 	/**
-	 * Return the signal for callers that have timed out behind this one. It completes
-	 * when this contender has lost a round and has time left, or when it stops, even
-	 * after a win. Without time left, it stops soon, and the next caller may find its own
-	 * keys free.
+	 * Return why a caller behind these contenders cannot acquire its keys.
+	 * @return the latest lost or overdue round of one of them, preferably one that names
+	 * the holder; {@code null} if none applies to the keys
 	 */
-	public CompletableFuture<?> waitingOrStopped() {
-		return this.waitingOrStopped;
+	public static @Nullable LostRound sharedResultOf(List<Contender> contenders, List<String> keys) {
+		Set<String> requested = new HashSet<>(keys);
+		return contenders.stream()
+			.map((contender) -> contender.sharedResult)
+			.filter(Objects::nonNull)
+			.filter((lost) -> lost.appliesTo(requested))
+			.min(Comparator.comparing((lost) -> lost.holder() == null))
+			.orElse(null);
+	}
+
+	/**
+	 * Return a future that completes once the caller has the lock, has failed, or has
+	 * lost a round with time left. Extra rounds still belong to the first attempt.
+	 */
+	public CompletableFuture<?> firstAttemptEnded() {
+		return this.firstAttemptEnded;
 	}
 
 	/**
 	 * Stop awaiting the turn after {@link #rejoinQueues}, since only a round reveals the
-	 * holder. A pause for a foreign holder continues.
+	 * holder. Any other wait continues, such as a pause for a foreign holder.
 	 */
 	public void beginFirstRoundEarly() {
 		// a request in the message of the release would leave no gap for foreign clients
@@ -267,7 +284,7 @@ public final class Contender {
 	 * waiting.
 	 */
 	public void stop() {
-		this.waitingOrStopped.complete(null);
+		this.firstAttemptEnded.complete(null);
 		this.schedule.end();
 		if (this.waitingRound != null) {
 			this.waitingRound.cancel();
@@ -321,6 +338,10 @@ public final class Contender {
 
 		/** Return the rest of the wait time, which is negative after its end. */
 		Duration timeLeft();
+
+		default boolean hasTimeLeft() {
+			return timeLeft().compareTo(Duration.ZERO) > 0;
+		}
 
 		/** Return whether it has succeeded, given up or failed. */
 		boolean isDoneWaiting();

@@ -1,0 +1,126 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.quorum;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+import io.github.redlock.quorum.queue.Contender;
+import io.github.redlock.quorum.round.LostRound;
+import io.github.redlock.quorum.time.Timer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fails a caller whose wait time elapses behind other callers of this process. It has not
+ * asked the masters, so it reports what the callers that block it have found: a holder,
+ * an outage or an overload.
+ * <p>
+ * These may still be asking, or may be about to give up. The caller therefore stays
+ * queued for a grace period of up to one call timeout. If it becomes the first meanwhile,
+ * it asks the masters itself. Confined to the event loop.
+ */
+final class QueueTimeout {
+
+	private final Acquisition caller;
+
+	private final AcquisitionContext context;
+
+	/** Ends the wait time, and then the grace period. */
+	private Timer.Cancellable timer = Timer.Cancellable.NONE;
+
+	private boolean cancelled;
+
+	QueueTimeout(Acquisition caller, AcquisitionContext context) {
+		this.caller = caller;
+		this.context = context;
+	}
+
+	void expireAfter(Duration delay) {
+		schedule(this::expire, delay);
+	}
+
+	void expire() {
+		giveUpOnceReasonIsKnown();
+		if (!this.cancelled) {
+			schedule(this::endGracePeriod, this.context.quorum().callTimeout());
+		}
+	}
+
+	/**
+	 * Stop, since the caller has become the first or is done waiting.
+	 */
+	void cancel() {
+		this.cancelled = true;
+		this.timer.cancel();
+	}
+
+	private void schedule(Runnable step, Duration delay) {
+		this.timer = this.context.quorum().loop().scheduleForCaller(() -> this.caller.runOrFail(step), delay);
+	}
+
+	private void giveUpOnceReasonIsKnown() {
+		if (this.cancelled) {
+			return;
+		}
+		// a queued caller without time left soon leaves, which may unblock this one
+		List<Contender> blockers = blockers(Acquisition::hasTimeLeft);
+		LostRound lost = Contender.sharedResultOf(blockers, this.caller.keys());
+		if (lost == null) {
+			blockers.forEach(Contender::beginFirstRoundEarly);
+		}
+		CompletableFuture<?> reasonKnown = (lost != null) ? lost.holderResolved() : anyAttemptEnded(blockers);
+		if (reasonKnown.isDone()) {
+			giveUp(blockers, lost);
+		}
+		else {
+			// in a later task, so that a blocker that gives up has left the queues
+			reasonKnown.thenRunAsync(() -> this.caller.runOrFail(this::giveUpOnceReasonIsKnown),
+					this.context.quorum().loop()::executeForCaller);
+		}
+	}
+
+	// one suffices: if it is still ahead afterwards, it holds its keys or keeps waiting
+	private static CompletableFuture<?> anyAttemptEnded(List<Contender> blockers) {
+		return CompletableFuture
+			.anyOf(blockers.stream().map(Contender::firstAttemptEnded).toArray(CompletableFuture[]::new));
+	}
+
+	private void endGracePeriod() {
+		List<Contender> blockers = blockers((queued) -> true);
+		giveUp(blockers, Contender.sharedResultOf(blockers, this.caller.keys()));
+	}
+
+	private List<Contender> blockers(Predicate<Acquisition> lookPast) {
+		return this.context.callers().blockers(this.caller, lookPast).stream().map(Acquisition::contender).toList();
+	}
+
+	private void giveUp(List<Contender> blockers, @Nullable LostRound lost) {
+		if (lost != null) {
+			this.caller.contender().adopt(lost);
+			this.caller.giveUp(lost);
+		}
+		else if (blockers.stream().allMatch(Contender::isFirstRoundInLimiter)) {
+			this.caller.giveUpOverloaded();
+		}
+		else {
+			this.caller.giveUpBehindOthers();
+		}
+	}
+
+}
