@@ -90,19 +90,22 @@ public final class LockTable {
 		long now = this.clock.getAsLong();
 		long stored = token(request.keys());
 		Held holder = null;
-		int longestQueue = 0;
-		for (String key : request.keys()) {
-			longestQueue = Math.max(longestQueue, waiting(key).size());
+		int heldIndex = 0;
+		boolean anyWaiting = false;
+		for (int index = 0; index < request.keys().size(); index++) {
+			String key = request.keys().get(index);
+			anyWaiting |= !waiting(key).isEmpty();
 			Held held = held(key);
 			if (held != null && !held.owner.equals(request.owner())) {
 				holder = held;
+				heldIndex = index;
 			}
 		}
-		boolean queued = request.ticket() != 0 && (holder != null || longestQueue > 0);
-		Reserved turn = queued ? enterQueues(request, holder != null)
-				: new Reserved(Duration.ZERO, new QueueState(longestQueue, 0));
+		boolean queued = request.ticket() != 0 && (holder != null || anyWaiting);
+		Reserved turn = queued ? enterQueues(request, holder != null) : new Reserved(Duration.ZERO, QueueState.NONE);
 		if (holder != null) {
-			return holder.describe(now, stored, turn.queue());
+			int others = waiting(request.keys().get(heldIndex)).size() - (queued ? 1 : 0);
+			return holder.describe(heldIndex, now, stored, new QueueState(others, turn.queue().lastTicket()));
 		}
 		if (!Duration.ZERO.equals(turn.remaining())) {
 			return turn;
@@ -202,7 +205,7 @@ public final class LockTable {
 			.stream()
 			.filter((lock) -> lock.getValue().end > now && lock.getKey().startsWith(prefix))
 			.map((lock) -> lock.getValue()
-				.describe(now, token(List.of(lock.getKey())), new QueueState(waiting(lock.getKey()).size(), 0))
+				.describe(0, now, token(List.of(lock.getKey())), new QueueState(waiting(lock.getKey()).size(), 0))
 				.asHolderOf(lock.getKey().substring(prefix.length())))
 			.toList();
 	}
@@ -384,9 +387,10 @@ public final class LockTable {
 
 	private record Held(String owner, @Nullable String instance, long end, long lease) {
 
-		private Busy describe(long now, long token, QueueState queue) {
+		private Busy describe(int keyIndex, long now, long token, QueueState queue) {
 			// only the owners of Redisson contain a colon
-			return new Busy(micros(this.end - now), token, this.owner, queue, this.instance, this.owner.contains(":"));
+			return new Busy(keyIndex, micros(this.end - now), token, this.owner, queue, this.instance,
+					this.owner.contains(":"));
 		}
 
 	}

@@ -66,8 +66,10 @@ final class LockFailures {
 	private static LockBusyException busyElsewhere(List<String> keys, LostRound lost, String tried) {
 		Busy holder = lost.holder();
 		if (holder != null) {
-			String message = "The lock on %s is %s; other instances waiting: %d; gave up %s"
-				.formatted(KeyLists.abbreviate(keys), holder, holder.queue().others(), tried);
+			String held = "[" + lost.keyOf(holder) + "]"
+					+ ((keys.size() > 1) ? ", one of " + KeyLists.abbreviate(keys) + "," : "");
+			String message = "The lock on %s is %s; other instances waiting: %d; gave up %s".formatted(held, holder,
+					holder.queue().others(), tried);
 			return new LockBusyException(message, keys, holder.instance(), holder.remaining(), holder.queue().others());
 		}
 		return new LockBusyException("The lock on " + KeyLists.abbreviate(keys)

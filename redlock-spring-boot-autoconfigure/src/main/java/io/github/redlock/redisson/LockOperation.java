@@ -50,7 +50,7 @@ record LockOperation<R>(String name, LockRequest request, long[] arguments, bool
 	private static final int MAX_ARGUMENTS = 5;
 
 	/** The last one is a name, and may contain spaces. */
-	private static final int PARTS_OF_BUSY = 7;
+	private static final int PARTS_OF_BUSY = 8;
 
 	/**
 	 * Create an operation that acquires a lock, or inspects it if its lease is zero.
@@ -132,8 +132,8 @@ record LockOperation<R>(String name, LockRequest request, long[] arguments, bool
 		}
 		String[] parts = reply.split(" ", PARTS_OF_BUSY);
 		return switch (parts[0]) {
-			case "held" -> new Busy(remaining(parts), number(parts, 2), parts[3], queue(parts, 4),
-					instance(parts[3], parts[6]), isForeign(parts[3], parts[6]));
+			case "held" -> new Busy((int) number(parts, 6), remaining(parts), number(parts, 2), parts[3],
+					queue(parts, 4), instance(parts[3], parts[7]), isForeign(parts[3], parts[7]));
 			case "granted" -> new Granted(number(parts, 1), new QueueState(0, number(parts, 2)));
 			case "recovering" ->
 				new Recovering(Duration.ofMillis(number(parts, 1)), Duration.ofMillis(number(parts, 2)));

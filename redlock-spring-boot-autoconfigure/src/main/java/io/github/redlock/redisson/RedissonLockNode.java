@@ -233,7 +233,7 @@ final class RedissonLockNode implements LockNode {
 		String stored = fields.get(2);
 		long remaining = Long.parseLong(fields.get(3));
 		QueueState queue = new QueueState(Integer.parseInt(fields.get(5)), 0);
-		Busy held = new Busy((remaining >= 0) ? Duration.ofMillis(remaining) : null, Long.parseLong(fields.get(4)),
+		Busy held = new Busy(0, (remaining >= 0) ? Duration.ofMillis(remaining) : null, Long.parseLong(fields.get(4)),
 				owner, queue, LockOperation.instance(owner, stored), LockOperation.isForeign(owner, stored));
 		return held.asHolderOf(fields.get(0).substring(prefix.length()));
 	}

@@ -343,8 +343,9 @@ local function occupancy(time)
     return summon(lock, ahead[1])
   end
 
-  -- Enters a process into the queues of all its locks. 'held' is whether others hold any of them.
-  -- Returns the number of other processes that wait, the largest ticket, and for how many us the locks are reserved for others.
+  -- Enters a process into the queues of all its locks. 'held' is the index in KEYS of one that others hold, or nil.
+  -- Returns how many other processes wait for that lock, or else for the most contended one; the largest ticket; and for how many us the
+  -- locks are reserved for others.
   local function enter_queues(first, last, process, ticket, held)
     local others, largest_ticket, reserved = 0, 0, 0
     for i = first, last do
@@ -354,7 +355,9 @@ local function occupancy(time)
       if not held then
         reserved = math.max(reserved, reserve(KEYS[i], process, evicted))
       end
-      others = math.max(others, call('zcard', queue) - 1)
+      if not held or held == i then
+        others = math.max(others, call('zcard', queue) - 1)
+      end
       largest_ticket = math.max(largest_ticket, tonumber(call('zrange', queue, '-1', '-1', 'withscores')[2]))
     end
     if last > first and (held or reserved > 0) then
@@ -391,7 +394,7 @@ local function occupancy(time)
   local function contend(first, last, owner, lease, largest_token, ticket)
     local inspection = lease == '0'
     -- of the last held lock in the request, since masters may disagree on which one expires last
-    local holder, remaining, value
+    local held, holder, remaining, value
     for i = first, last do
       local owned = is_owner(KEYS[i], owner)
       if owned == 1 and not inspection then
@@ -400,7 +403,7 @@ local function occupancy(time)
       elseif call('exists', KEYS[i]) == 1 then
         -- a key of another type counts as held
         local entry = owned == 0 and call('hscan', KEYS[i], '0', 'count', '1')[2] or {}
-        holder = entry[1] or 'unknown'
+        held, holder = i, entry[1] or 'unknown'
         remaining, value = call('pttl', KEYS[i]), entry[2] or ''
         -- if more than the granted lease is left, the clock was set back; only the owners of this library have a lease
         local granted_lease = #holder == 32 and not string.find(holder, '%X') and tonumber(string.match(value, '^(%d+) '))
@@ -412,18 +415,16 @@ local function occupancy(time)
     end
     local others, largest_ticket, reserved = 0, 0, 0
     if ticket ~= '0' then
-      others, largest_ticket, reserved = enter_queues(first, last, string.sub(owner, 1, 12), ticket, holder ~= nil)
+      others, largest_ticket, reserved = enter_queues(first, last, string.sub(owner, 1, 12), ticket, held)
     end
-    if inspection then
-      for i = first, last do
-        others = math.max(others, call('zcard', 'redlock:queue:' .. KEYS[i]))
+    if held then
+      if inspection then
+        others = call('zcard', 'redlock:queue:' .. KEYS[held])
       end
-    end
-    if holder then
       -- other clients may store anything, but spaces and line breaks delimit the replies
       holder = string.gsub(holder, '[%s%c]', '_')
       value = string.gsub(string.sub(value, 1, 220), '%c', '?')
-      return string.format('held %.0f %.0f %s %.0f %.0f %s', remaining, largest_token, holder, others, largest_ticket, value)
+      return string.format('held %.0f %.0f %s %.0f %.0f %d %s', remaining, largest_token, holder, others, largest_ticket, held - first, value)
     end
     if reserved > 0 then
       remaining = reserved < math.huge and math.ceil(reserved / 1000) or -1
@@ -496,8 +497,8 @@ end
 -- Arguments: the lease in ms, the proposed last token, its retention in ms, the ticket, and the number of tokens (at most the proposal).
 -- Returns one of these, where 'others' is the number of other processes in the queue, and 'ticket' the largest one in it:
 --   granted token ticket                                    only the first word if the token is the proposed one and nobody is waiting
---   held ms token holder others ticket lease name           by others: the ms left of the last held lock or -1, the largest token,
---                                                           and the owner and the value of that lock
+--   held ms token holder others ticket index lease name     by others: the ms left of the last held lock or -1, the largest token,
+--                                                           and the owner, the index from 0 and the value of that lock
 --   reserved ms others ticket                               free, but kept for another process for this long, or -1 if that one is blocked
 --   released                                                refused because of a tombstone
 -- or why this master does not vote:

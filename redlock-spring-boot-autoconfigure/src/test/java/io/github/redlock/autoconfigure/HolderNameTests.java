@@ -113,6 +113,27 @@ class HolderNameTests {
 		});
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "redis", "local" })
+	void namesTheHolderAndItsKeyToAttemptsWhoseKeysOverlap(String mode) {
+		ApplicationContextRunner runner = this.runner.withPropertyValues("redlock.mode=" + mode);
+		runner.withPropertyValues("redlock.instance-name=billing@node-7").run((holder) -> {
+			try (Lease lease = holder.getBean(RedLockClient.class).lock("bank").acquire()) {
+				runner.run((context) -> {
+					RedLockClient redLock = context.getBean(RedLockClient.class);
+					CompletableFuture<Lease> ahead = redLock.lock("alice", "bank", "carol")
+						.waitFor(Duration.ofMinutes(1))
+						.acquireAsync();
+					assertThatExceptionOfType(LockBusyException.class)
+						.isThrownBy(() -> redLock.lock("bank", "dave").waitFor(Duration.ZERO).acquire())
+						.withMessageStartingWith("The lock on [bank], one of [bank, dave], is held by billing@node-7 ")
+						.satisfies((busy) -> assertThat(busy.getKeys()).containsExactly("bank", "dave"));
+					ahead.cancel(false);
+				});
+			}
+		});
+	}
+
 	@Test
 	void namesThisInstanceIfOneOfItsCallersHoldsTheLock() {
 		this.runner.withPropertyValues("redlock.instance-name=billing@node-7").run((context) -> {

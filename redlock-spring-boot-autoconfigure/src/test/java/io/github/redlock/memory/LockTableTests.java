@@ -614,7 +614,8 @@ class LockTableTests {
 		private static String describe(AcquireReply reply) {
 			String queue = " beside " + reply.queue().others() + ", up to " + reply.queue().lastTicket();
 			if (reply instanceof Busy busy) {
-				return "held by " + busy.owner().substring(busy.owner().indexOf('-')) + queue;
+				return "key " + busy.keyIndex() + " held by " + busy.owner().substring(busy.owner().indexOf('-'))
+						+ queue;
 			}
 			return ((reply instanceof Granted) ? "granted" : reply.toString()) + queue;
 		}

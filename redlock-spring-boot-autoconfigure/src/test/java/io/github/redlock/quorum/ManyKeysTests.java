@@ -94,8 +94,8 @@ class ManyKeysTests {
 		waitForAnotherProcess();
 		assertThatExceptionOfType(LockBusyException.class)
 			.isThrownBy(() -> this.process.acquire(this.keys, PATIENT.withWaitFor(Duration.ZERO)))
-			.withMessageStartingWith("The lock on [key:0, key:1, ")
-			.withMessageContaining(", key:9] and 990 more is held ")
+			.withMessageStartingWith("The lock on [key:0], one of [key:0, key:1, ")
+			.withMessageContaining(", key:9] and 990 more, is held ")
 			.satisfies((busy) -> assertThat(busy.getKeys()).hasSize(KEYS));
 	}
 

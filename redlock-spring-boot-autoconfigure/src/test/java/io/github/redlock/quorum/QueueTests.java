@@ -694,10 +694,11 @@ class QueueTests implements InvocationHandler, Clocks {
 			case "acquire" -> {
 				this.lastTicket = ((LockRequest) arguments[0]).ticket();
 				this.lastOwner = ((LockRequest) arguments[0]).owner();
-				yield this.answered.thenApply((now) -> new TimedReply(reply(), this.nanos / 1000));
+				yield this.answered
+					.thenApply((now) -> new TimedReply(reply((LockRequest) arguments[0]), this.nanos / 1000));
 			}
 			case "inspect" -> this.answered
-				.thenApply((now) -> new TimedReply(new Busy(null, 0, this.lastOwner, QueueState.NONE, null, false),
+				.thenApply((now) -> new TimedReply(new Busy(0, null, 0, this.lastOwner, QueueState.NONE, null, false),
 						this.nanos / 1000));
 			case "release" -> {
 				this.atEachRelease.run();
@@ -712,15 +713,15 @@ class QueueTests implements InvocationHandler, Clocks {
 		};
 	}
 
-	private AcquireReply reply() {
+	private AcquireReply reply(LockRequest request) {
 		if (this.granting) {
 			return new Granted(1000);
 		}
 		if (this.reserved || this.reservedForBlockedProcess) {
 			return new Reserved(this.reserved ? LEASE : null, QueueState.NONE);
 		}
-		return (this.holder != null) ? new Busy(null, 0, this.holder, QueueState.NONE, "instance " + this.holder, false)
-				: new NotAsked("it is away", Duration.ZERO);
+		return (this.holder != null) ? new Busy(request.keys().size() - 1, null, 0, this.holder, QueueState.NONE,
+				"instance " + this.holder, false) : new NotAsked("it is away", Duration.ZERO);
 	}
 
 	@SuppressWarnings("unchecked")

@@ -64,6 +64,15 @@ class QueuedCallerTests {
 	}
 
 	@ParameterizedTest
+	@CsvSource({ "a, a", "b, b", "c, c", "b, b d", "c, a c" })
+	void reportsTheHolderOfAKeyThatItSharesWithTheCallerAhead(String held, String keys) {
+		acquireElsewhere(held);
+		acquire("a b c", PATIENT);
+		assertThatFailure(acquire(keys, ONCE)).withMessageStartingWith("The lock on [" + held + "]")
+			.withMessageContaining("is held elsewhere");
+	}
+
+	@ParameterizedTest
 	@ValueSource(strings = { "a", "a b" })
 	void reportsThatTheFirstRoundFindsNoQuorum(String keys) {
 		this.world.slowDownMaster(Duration.ofMinutes(1));
@@ -104,7 +113,7 @@ class QueuedCallerTests {
 
 	@Test
 	void doesNotReportAShortBurstAsAnOverload() {
-		acquireElsewhere("a");
+		acquireElsewhere("a c");
 		acquire("a c", ONCE);
 		acquire("a", ONCE);
 		CompletableFuture<Lease> last = acquire("a", ONCE);
@@ -114,8 +123,9 @@ class QueuedCallerTests {
 
 	@Test
 	void waitsOnlyOneCallTimeoutHoweverManyCallersAskBeforeIt() {
-		acquireElsewhere("a");
-		IntStream.range(0, 1000).forEach((other) -> acquire("a other:" + other, ONCE));
+		List<String> held = IntStream.range(0, 1000).mapToObj((other) -> "held:" + other).toList();
+		acquireElsewhere(String.join(" ", held));
+		held.forEach((key) -> acquire("a " + key, ONCE));
 		assertThatFailure(acquire("a b", ONCE)).isInstanceOf(LockBusyException.class);
 	}
 

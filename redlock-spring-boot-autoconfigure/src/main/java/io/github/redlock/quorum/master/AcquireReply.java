@@ -117,16 +117,17 @@ public sealed interface AcquireReply {
 	 * Another owner holds at least one of the keys. The reply describes the last such
 	 * key.
 	 *
+	 * @param keyIndex the position of that key in the request, from zero
 	 * @param remaining the time until that key expires unless it is renewed, or
 	 * {@code null} if it never expires
 	 * @param token the largest fencing token that the master has stored for the keys
 	 * @param owner the owner of that key
-	 * @param queue the queue, which now includes this process
+	 * @param queue how many others wait for that key, and the last ticket of all keys
 	 * @param instance the name of the holder's instance, or {@code null} if it is unknown
 	 * @param isForeign whether the holder is a client that does not queue on the masters
 	 */
-	record Busy(@Nullable Duration remaining, long token, String owner, QueueState queue, @Nullable String instance,
-			boolean isForeign) implements AcquireReply {
+	record Busy(int keyIndex, @Nullable Duration remaining, long token, String owner, QueueState queue,
+			@Nullable String instance, boolean isForeign) implements AcquireReply {
 
 		public LockHolder asHolderOf(String key) {
 			// a token is the time of the acquisition, but may expire during a long hold

@@ -40,10 +40,21 @@ public record LostRound(Verdict verdict, LockRequest request, Replies replies, C
 
 	/**
 	 * Return whether the reason also applies to another request. A missing quorum affects
-	 * all keys.
+	 * all keys, and a holder affects every request for its key.
 	 */
 	public boolean appliesTo(Set<String> keys) {
+		Busy holder = holder();
+		if (holder != null) {
+			return keys.contains(keyOf(holder));
+		}
 		return this.verdict.isWithoutQuorum() || keys.containsAll(this.request.keys());
+	}
+
+	/**
+	 * Return the key that a reply to this round describes.
+	 */
+	public String keyOf(Busy reply) {
+		return this.request.keys().get(reply.keyIndex());
 	}
 
 	/**

@@ -47,7 +47,7 @@ class InspectionTests {
 
 	private static final Granted FREE = new Granted(1);
 
-	private static final Busy HELD = new Busy(Duration.ofSeconds(5), 1, "owner", QueueState.NONE, "owner", false);
+	private static final Busy HELD = new Busy(0, Duration.ofSeconds(5), 1, "owner", QueueState.NONE, "owner", false);
 
 	private static final LockHolder HOLDER = HELD.asHolderOf("a");
 
@@ -67,10 +67,10 @@ class InspectionTests {
 
 	@Test
 	void reportsTheLargestFiguresOfSeveralPossibleHolders() {
-		Busy brief = new Busy(Duration.ofSeconds(1), 7, "other", new QueueState(3, 1), "other", false);
+		Busy brief = new Busy(0, Duration.ofSeconds(1), 7, "other", new QueueState(3, 1), "other", false);
 		assertThat(inspect(failing(), answering(brief), answering(HELD)))
 			.isCompletedWithValue(new LockHolder("a", null, null, HELD.remaining(), 7, 3));
-		Busy endless = new Busy(null, 0, "a:1", QueueState.NONE, "the Redisson client a:1", true);
+		Busy endless = new Busy(0, null, 0, "a:1", QueueState.NONE, "the Redisson client a:1", true);
 		assertThat(inspect(failing(), answering(HELD), answering(endless)))
 			.isCompletedWithValue(new LockHolder("a", null, null, null, 1, 0));
 	}
@@ -95,9 +95,9 @@ class InspectionTests {
 
 	@Test
 	void reportsARedissonRedLockRatherThanAContenderThatHasAMinority() {
-		Busy first = new Busy(HELD.remaining(), 0, "a:1", QueueState.NONE, "the Redisson client a:1", true);
-		Busy second = new Busy(HELD.remaining(), 0, "b:1", QueueState.NONE, "the Redisson client b:1", true);
-		Busy third = new Busy(HELD.remaining(), 0, "c:1", QueueState.NONE, "the Redisson client c:1", true);
+		Busy first = new Busy(0, HELD.remaining(), 0, "a:1", QueueState.NONE, "the Redisson client a:1", true);
+		Busy second = new Busy(0, HELD.remaining(), 0, "b:1", QueueState.NONE, "the Redisson client b:1", true);
+		Busy third = new Busy(0, HELD.remaining(), 0, "c:1", QueueState.NONE, "the Redisson client c:1", true);
 		assertThat(inspect(answering(HELD), answering(HELD), answering(first), answering(second), answering(third)))
 			.isCompletedWithValueMatching((holder) -> String.valueOf(holder.instance()).contains("Redisson"));
 		assertThat(inspect(failing(), failing(), answering(first), answering(second), answering(FREE)))
@@ -106,15 +106,15 @@ class InspectionTests {
 
 	@Test
 	void reportsTheForeignOwnerThatHasAMajority() {
-		Busy holder = new Busy(HELD.remaining(), 0, "a:1", QueueState.NONE, "the Redisson client a:1", true);
-		Busy contender = new Busy(HELD.remaining(), 0, "b:1", QueueState.NONE, "the Redisson client b:1", true);
+		Busy holder = new Busy(0, HELD.remaining(), 0, "a:1", QueueState.NONE, "the Redisson client a:1", true);
+		Busy contender = new Busy(0, HELD.remaining(), 0, "b:1", QueueState.NONE, "the Redisson client b:1", true);
 		assertThat(inspect(answering(holder), answering(contender), answering(holder)))
 			.isCompletedWithValue(holder.asHolderOf("a"));
 	}
 
 	@Test
 	void ignoresWaitersThatOnlyOneMasterReports() {
-		Busy crowded = new Busy(HELD.remaining(), HELD.token(), HELD.owner(), new QueueState(4, 1), null, false);
+		Busy crowded = new Busy(0, HELD.remaining(), HELD.token(), HELD.owner(), new QueueState(4, 1), null, false);
 		assertThat(inspect(answering(HELD), answering(crowded), answering(HELD))).isCompletedWithValue(HOLDER);
 		assertThat(inspect(answering(crowded), answering(HELD), answering(FREE))).isCompletedWithValue(HOLDER);
 	}
@@ -138,11 +138,11 @@ class InspectionTests {
 	}
 
 	private static RecordingMaster heldBy(String owner) {
-		return answering(new Busy(HELD.remaining(), HELD.token(), owner, QueueState.NONE, owner, false));
+		return answering(new Busy(0, HELD.remaining(), HELD.token(), owner, QueueState.NONE, owner, false));
 	}
 
 	private static RecordingMaster heldWith(long token) {
-		return answering(new Busy(HELD.remaining(), token, HELD.owner(), QueueState.NONE, null, false));
+		return answering(new Busy(0, HELD.remaining(), token, HELD.owner(), QueueState.NONE, null, false));
 	}
 
 	private static RecordingMaster answering(AcquireReply reply) {

@@ -69,7 +69,7 @@ class RoundTests implements Clocks {
 
 	private static final LockRequest REQUEST = new LockRequest(List.of("a"), "owner", Duration.ofSeconds(5));
 
-	private static final Busy HELD = new Busy(Duration.ofSeconds(1), 1, "another", QueueState.NONE, null, false);
+	private static final Busy HELD = new Busy(0, Duration.ofSeconds(1), 1, "another", QueueState.NONE, null, false);
 
 	private final RecordingMaster master = new RecordingMaster();
 
@@ -223,7 +223,7 @@ class RoundTests implements Clocks {
 	@Test
 	void processKeepsItsPlaceIfAMasterFailsBeforeItConfirmsTheToken() {
 		RecordingMaster refusing = RecordingMaster
-			.answering(new Busy(Duration.ofSeconds(5), 1, "other", QueueState.NONE, null, false));
+			.answering(new Busy(0, Duration.ofSeconds(5), 1, "other", QueueState.NONE, null, false));
 		List<RecordingMaster> masters = List.of(refusing, RecordingMaster.answering(new Granted(Long.MAX_VALUE - 1)),
 				RecordingMaster.answering(new Granted(Long.MAX_VALUE)));
 		CompletableFuture<Verdict> verdict = this.loop.submit(round(quorum(masters), REQUEST)::begin);
@@ -237,7 +237,7 @@ class RoundTests implements Clocks {
 	void missingQuorumDoesNotLookLikeAHeldLock() {
 		List<RecordingMaster> masters = List.of(new RecordingMaster(), new RecordingMaster(), new RecordingMaster());
 		CompletableFuture<Verdict> verdict = this.loop.submit(round(quorum(masters), REQUEST)::begin);
-		masters.get(0).acquired.complete(new Busy(Duration.ofSeconds(5), 1, "other", QueueState.NONE, null, false));
+		masters.get(0).acquired.complete(new Busy(0, Duration.ofSeconds(5), 1, "other", QueueState.NONE, null, false));
 		masters.get(1).acquired.completeExceptionally(new ErrorReplyException("OOM"));
 		assertThat(verdict).isNotDone();
 		masters.get(2).acquired.completeExceptionally(new ErrorReplyException("OOM"));
@@ -334,7 +334,7 @@ class RoundTests implements Clocks {
 
 	@Test
 	void repairsAMasterOnceAtATime() {
-		Busy refusal = new Busy(Duration.ofSeconds(1), 1, "another", QueueState.NONE, null, false);
+		Busy refusal = new Busy(0, Duration.ofSeconds(1), 1, "another", QueueState.NONE, null, false);
 		RecordingMaster refusing = RecordingMaster.answering(refusal);
 		Round round = round(quorum(List.of(granting(), granting(), refusing)), REQUEST);
 		assertThat(this.loop.submit(round::begin)).isCompletedWithValue(Verdict.WON);
@@ -406,7 +406,7 @@ class RoundTests implements Clocks {
 	@Test
 	void endsASplitVoteWithoutAMasterThatIsSlow() {
 		RecordingMaster refusing = RecordingMaster
-			.answering(new Busy(Duration.ofSeconds(1), 1, "another", QueueState.NONE, null, false));
+			.answering(new Busy(0, Duration.ofSeconds(1), 1, "another", QueueState.NONE, null, false));
 		CompletableFuture<Verdict> verdict = this.loop
 			.submit(round(quorum(List.of(granting(), refusing, this.master)), REQUEST)::begin);
 		assertThat(verdict).isNotDone();
@@ -497,7 +497,7 @@ class RoundTests implements Clocks {
 	}
 
 	private static RecordingMaster heldBy(String owner) {
-		return RecordingMaster.answering(new Busy(Duration.ofSeconds(1), 1, owner, QueueState.NONE, owner, false));
+		return RecordingMaster.answering(new Busy(0, Duration.ofSeconds(1), 1, owner, QueueState.NONE, owner, false));
 	}
 
 	private CompletableFuture<AcquireReply> repair(Round round, int index) {
