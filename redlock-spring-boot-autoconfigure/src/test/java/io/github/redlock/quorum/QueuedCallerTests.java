@@ -17,7 +17,9 @@
 package io.github.redlock.quorum;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
@@ -26,6 +28,8 @@ import io.github.redlock.LockBusyException;
 import io.github.redlock.QuorumUnavailableException;
 import org.assertj.core.api.ThrowableAssertAlternative;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -153,6 +157,18 @@ class QueuedCallerTests {
 			.withMessageStartingWith("The masters could not be asked");
 	}
 
+	@RepeatedTest(50)
+	void reportsAnOutageHoweverTheKeysOverlap(RepetitionInfo repetition) {
+		this.world.slowDownMaster(Duration.ofMinutes(1));
+		assertThatRandomCallersFindTheMastersUnavailable(repetition.getCurrentRepetition());
+	}
+
+	@RepeatedTest(50)
+	void reportsAnOverloadHoweverTheKeysOverlap(RepetitionInfo repetition) {
+		this.world.exhaustLimiter(this.process);
+		assertThatRandomCallersFindTheMastersUnavailable(repetition.getCurrentRepetition());
+	}
+
 	@ParameterizedTest
 	@ValueSource(strings = { "a b", "b a" })
 	void prefersAKnownHolderToAReservation(String keys) {
@@ -182,6 +198,19 @@ class QueuedCallerTests {
 		acquire("a", PATIENT);
 		assertThatFailure(acquire("a b", ONCE)).isInstanceOf(LockBusyException.class)
 			.withMessageContaining("another caller in this instance");
+	}
+
+	private void assertThatRandomCallersFindTheMastersUnavailable(long seed) {
+		SplittableRandom random = new SplittableRandom(seed);
+		List<CompletableFuture<Lease>> callers = new ArrayList<>();
+		for (int caller = 0; caller < 8; caller++) {
+			List<String> keys = random.ints(3, 0, 10).distinct().mapToObj((key) -> "key:" + key).toList();
+			Duration wait = Duration.ofMillis(random.nextBoolean() ? 0 : random.nextInt(200));
+			callers.add(this.process.acquireAsync(keys, PATIENT.withWaitFor(wait)));
+			this.world.run(Duration.ofMillis(random.nextInt(10)));
+		}
+		this.world.run(CALL_TIMEOUT.multipliedBy(4));
+		callers.forEach((caller) -> assertThatFailure(caller).isInstanceOf(QuorumUnavailableException.class));
 	}
 
 	private CompletableFuture<Lease> acquire(String keys, LockOptions options) {
