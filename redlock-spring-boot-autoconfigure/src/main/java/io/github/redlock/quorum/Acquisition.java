@@ -228,7 +228,7 @@ final class Acquisition implements Contender.Caller {
 
 	private void stopWaiting() {
 		this.doneWaiting = true;
-		this.queueTimeout.cancel();
+		this.queueTimeout.stop();
 		this.contender.stop();
 	}
 
@@ -237,7 +237,7 @@ final class Acquisition implements Contender.Caller {
 	 */
 	void leaveLocalQueues() {
 		for (Acquisition next : this.context.callers().leave(this)) {
-			next.queueTimeout.cancel();
+			next.queueTimeout.stop();
 			next.runOrFail(() -> next.contender.begin(this.contender));
 		}
 	}
@@ -256,7 +256,7 @@ final class Acquisition implements Contender.Caller {
 		}
 		// it has the same keys, so no other caller becomes the first
 		this.context.callers().leave(this);
-		successor.queueTimeout.cancel();
+		successor.queueTimeout.stop();
 		if (successor.tryContinueBatch(grant)) {
 			return Futures.done();
 		}

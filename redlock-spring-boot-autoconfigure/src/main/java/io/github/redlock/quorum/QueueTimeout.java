@@ -44,7 +44,8 @@ final class QueueTimeout {
 	/** Ends the wait time, and then the grace period. */
 	private Timer.Cancellable timer = Timer.Cancellable.NONE;
 
-	private boolean cancelled;
+	/** Until this is set, the caller has at least one blocker. */
+	private boolean stopped;
 
 	QueueTimeout(Acquisition caller, AcquisitionContext context) {
 		this.caller = caller;
@@ -56,8 +57,8 @@ final class QueueTimeout {
 	}
 
 	void expire() {
-		giveUpOnceReasonIsKnown();
-		if (!this.cancelled) {
+		seekReason();
+		if (!this.stopped) {
 			schedule(this::endGracePeriod, this.context.quorum().callTimeout());
 		}
 	}
@@ -65,8 +66,8 @@ final class QueueTimeout {
 	/**
 	 * Stop, since the caller has become the first or is done waiting.
 	 */
-	void cancel() {
-		this.cancelled = true;
+	void stop() {
+		this.stopped = true;
 		this.timer.cancel();
 	}
 
@@ -74,12 +75,17 @@ final class QueueTimeout {
 		this.timer = this.context.quorum().loop().scheduleForCaller(() -> this.caller.runOrFail(step), delay);
 	}
 
-	private void giveUpOnceReasonIsKnown() {
-		if (this.cancelled) {
+	/**
+	 * Give up if the reason is known. Otherwise, have the blockers ask the masters, and
+	 * check again. A blocker that holds its lock has ended its attempt, so a caller
+	 * behind it gives up at once.
+	 */
+	private void seekReason() {
+		if (this.stopped) {
 			return;
 		}
 		// a queued caller without time left soon leaves, which may unblock this one
-		List<Contender> blockers = blockers(Acquisition::hasTimeLeft);
+		List<Contender> blockers = blockersLookingPast(Acquisition::hasTimeLeft);
 		LostRound lost = Contender.sharedResultOf(blockers, this.caller.keys());
 		if (lost == null) {
 			blockers.forEach(Contender::beginFirstRoundEarly);
@@ -90,7 +96,7 @@ final class QueueTimeout {
 		}
 		else {
 			// in a later task, so that a blocker that gives up has left the queues
-			reasonKnown.thenRunAsync(() -> this.caller.runOrFail(this::giveUpOnceReasonIsKnown),
+			reasonKnown.thenRunAsync(() -> this.caller.runOrFail(this::seekReason),
 					this.context.quorum().loop()::executeForCaller);
 		}
 	}
@@ -102,16 +108,18 @@ final class QueueTimeout {
 	}
 
 	private void endGracePeriod() {
-		List<Contender> blockers = blockers((queued) -> true);
+		// no time remains to see a queued caller leave, and it has not asked the masters
+		List<Contender> blockers = blockersLookingPast((queued) -> true);
 		giveUp(blockers, Contender.sharedResultOf(blockers, this.caller.keys()));
 	}
 
-	private List<Contender> blockers(Predicate<Acquisition> lookPast) {
-		return this.context.callers().blockers(this.caller, lookPast).stream().map(Acquisition::contender).toList();
+	private List<Contender> blockersLookingPast(Predicate<Acquisition> queued) {
+		return this.context.callers().blockers(this.caller, queued).stream().map(Acquisition::contender).toList();
 	}
 
 	private void giveUp(List<Contender> blockers, @Nullable LostRound lost) {
 		if (lost != null) {
+			// the next caller inherits it, since those behind that one need a reason, too
 			this.caller.contender().adopt(lost);
 			this.caller.giveUp(lost);
 		}

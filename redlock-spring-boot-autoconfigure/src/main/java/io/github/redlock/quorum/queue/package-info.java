@@ -61,9 +61,8 @@
  * requests reserves its free keys until the next one is due, or it would starve.
  * <li>A caller that gives up <b>leaves</b> the queues, or passes its place on to the next
  * caller for the same single key.
- * <li>A caller that times out behind another one reports that one's <b>shared result</b>,
- * its last lost round. It waits for up to one call timeout for it, and may get its turn
- * meanwhile. Without a result, it reports an overload, or that local callers are ahead.
+ * <li>A caller that times out behind others reports their <b>shared result</b>, the last
+ * lost round ({@code QueueTimeout}).
  * <li>A caller whose wait time has elapsed gets <b>extra rounds</b> unless a majority
  * names the same holder, or too few masters answer. Their limit suffices to resolve a
  * split vote, and to evict crashed processes. Otherwise, all contenders could fail on a
