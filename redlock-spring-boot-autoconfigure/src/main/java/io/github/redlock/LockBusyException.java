@@ -82,8 +82,8 @@ public class LockBusyException extends RedLockException {
 
 	/**
 	 * Return how many other instances were waiting for the lock when the masters were
-	 * last asked. With several keys, this is the number for the one that the message
-	 * names as held, or else for the most contended one.
+	 * last asked. With several keys, this is the number for one of them: the one that the
+	 * message names as held, if any.
 	 * @return the number, or {@code null} if it is unknown
 	 */
 	public @Nullable Integer getOthersWaiting() {

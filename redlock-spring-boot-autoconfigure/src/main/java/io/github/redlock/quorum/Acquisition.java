@@ -135,7 +135,7 @@ final class Acquisition implements Contender.Caller {
 	private void enterQueues() {
 		this.context.callers().enter(this);
 		if (this.context.callers().isFirstForAllKeys(this)) {
-			this.contender.begin(null);
+			this.contender.begin();
 		}
 		else if (this.options.waitFor().isZero()) {
 			this.queueTimeout.expire();
@@ -238,7 +238,7 @@ final class Acquisition implements Contender.Caller {
 	void leaveLocalQueues() {
 		for (Acquisition next : this.context.callers().leave(this)) {
 			next.queueTimeout.stop();
-			next.runOrFail(() -> next.contender.begin(this.contender));
+			next.runOrFail(next.contender::begin);
 		}
 	}
 

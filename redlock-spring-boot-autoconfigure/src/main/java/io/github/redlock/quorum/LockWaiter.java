@@ -43,8 +43,7 @@ public record LockWaiter(@Nullable String name, List<String> keys, Duration sinc
 		@Nullable Duration remaining, @Nullable Integer othersWaiting) {
 
 	static LockWaiter of(@Nullable String name, List<String> keys, Duration since, AcquisitionContext context) {
-		LostRound lost = Contender.sharedResultOf(context.firstCallers(keys).map(Acquisition::contender).toList(),
-				keys);
+		LostRound lost = Contender.sharedResultOf(context.firstCallers(keys).map(Acquisition::contender), keys);
 		Busy holder = (lost != null) ? lost.holder() : null;
 		if (holder != null) {
 			return new LockWaiter(name, keys, since, holder.instance(), holder.remaining(), holder.queue().others());

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import io.github.redlock.quorum.queue.Contender;
 import io.github.redlock.quorum.round.LostRound;
@@ -57,9 +58,10 @@ final class QueueTimeout {
 	}
 
 	void expire() {
-		seekReason();
+		seekReason(List.of());
 		if (!this.stopped) {
-			schedule(this::endGracePeriod, this.context.quorum().callTimeout());
+			List<Contender> asking = askingBlockers();
+			schedule(() -> endGracePeriod(asking), this.context.quorum().callTimeout());
 		}
 	}
 
@@ -69,6 +71,8 @@ final class QueueTimeout {
 	void stop() {
 		this.stopped = true;
 		this.timer.cancel();
+		// its task refers to earlier callers, which would stay in memory as a chain
+		this.timer = Timer.Cancellable.NONE;
 	}
 
 	private void schedule(Runnable step, Duration delay) {
@@ -77,16 +81,20 @@ final class QueueTimeout {
 
 	/**
 	 * Give up if the reason is known. Otherwise, have the blockers ask the masters, and
-	 * check again. A blocker that holds its lock has ended its attempt, so a caller
-	 * behind it gives up at once.
+	 * check again.
+	 * @param former the blockers at the last check, which may have failed since
 	 */
-	private void seekReason() {
+	private void seekReason(List<Contender> former) {
 		if (this.stopped) {
+			return;
+		}
+		if (this.context.remainingOfLeaseOn(this.caller.keys()) != null) {
+			this.caller.giveUpBehindOthers();
 			return;
 		}
 		// a queued caller without time left soon leaves, which may unblock this one
 		List<Contender> blockers = blockersLookingPast(Acquisition::hasTimeLeft);
-		LostRound lost = Contender.sharedResultOf(blockers, this.caller.keys());
+		LostRound lost = resultOf(blockers, former);
 		if (lost == null) {
 			blockers.forEach(Contender::beginFirstRoundEarly);
 		}
@@ -96,7 +104,7 @@ final class QueueTimeout {
 		}
 		else {
 			// in a later task, so that a blocker that gives up has left the queues
-			reasonKnown.thenRunAsync(() -> this.caller.runOrFail(this::seekReason),
+			reasonKnown.thenRunAsync(() -> this.caller.runOrFail(() -> seekReason(blockers)),
 					this.context.quorum().loop()::executeForCaller);
 		}
 	}
@@ -107,10 +115,21 @@ final class QueueTimeout {
 			.anyOf(blockers.stream().map(Contender::firstAttemptEnded).toArray(CompletableFuture[]::new));
 	}
 
-	private void endGracePeriod() {
-		// no time remains to see a queued caller leave, and it has not asked the masters
-		List<Contender> blockers = blockersLookingPast((queued) -> true);
-		giveUp(blockers, Contender.sharedResultOf(blockers, this.caller.keys()));
+	// the current blockers may have begun to ask too recently to have noticed an outage
+	private void endGracePeriod(List<Contender> askingAtItsStart) {
+		List<Contender> asking = askingBlockers();
+		giveUp(asking, resultOf(asking, askingAtItsStart));
+	}
+
+	private @Nullable LostRound resultOf(List<Contender> current, List<Contender> former) {
+		return Contender.sharedResultOf(Stream.concat(current.stream(), former.stream()), this.caller.keys());
+	}
+
+	/**
+	 * Return the ends of the chains ahead, which ask the masters or hold their locks.
+	 */
+	private List<Contender> askingBlockers() {
+		return blockersLookingPast((queued) -> true);
 	}
 
 	private List<Contender> blockersLookingPast(Predicate<Acquisition> queued) {
@@ -119,8 +138,6 @@ final class QueueTimeout {
 
 	private void giveUp(List<Contender> blockers, @Nullable LostRound lost) {
 		if (lost != null) {
-			// the next caller inherits it, since those behind that one need a reason, too
-			this.caller.contender().adopt(lost);
 			this.caller.giveUp(lost);
 		}
 		else if (blockers.stream().allMatch(Contender::isFirstRoundInLimiter)) {

@@ -129,14 +129,14 @@ class ContentionTests {
 	}
 
 	@Test
-	void singleAttemptReportsThatHolderEvenIfThisProcessHoldsItsOtherKey() {
+	void singleAttemptDoesNotAwaitThatHolderIfThisProcessHoldsItsOtherKey() {
 		QuorumLocks process = processThatLearnsLateWhoHoldsA();
 		assertThat(process.acquireAsync(List.of("b"), PATIENT)).isCompleted();
 		process.acquireAsync(List.of("a"), PATIENT);
 		this.world.run(Duration.ofMillis(10));
-		CompletableFuture<Lease> behind = process.acquireAsync(BOTH, ONCE);
-		this.world.run(Duration.ofMillis(90));
-		assertReportsTheHolder(behind);
+		assertThat(process.acquireAsync(BOTH, ONCE)).failsWithin(Duration.ZERO)
+			.withThrowableThat()
+			.withMessageContaining("is held by another caller in this instance");
 	}
 
 	@Test

@@ -94,13 +94,15 @@ class LateRepliesTests {
 	}
 
 	@Test
-	void callerBehindReportsTheMissingQuorumAtOnceAfterTheFirstOneIsCancelled() {
+	void callerBehindReportsTheMissingQuorumAfterTheFirstOneIsCancelled() {
 		this.fleet.stallMasters(Duration.ofMillis(900));
 		CompletableFuture<Lease> first = acquire(PATIENT);
 		CompletableFuture<Lease> second = acquire(PATIENT);
 		this.world.run(Duration.ofMillis(60));
 		first.cancel(false);
-		assertFindsNoQuorum(acquire(PATIENT.withWaitFor(Duration.ZERO)));
+		CompletableFuture<Lease> behind = acquire(PATIENT.withWaitFor(Duration.ZERO));
+		this.world.run(Duration.ofMillis(51));
+		assertFindsNoQuorum(behind);
 		assertAcquiresWithin(Duration.ofMillis(1500), second);
 	}
 

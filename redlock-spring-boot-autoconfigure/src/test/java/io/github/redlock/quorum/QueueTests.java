@@ -153,11 +153,15 @@ class QueueTests implements InvocationHandler, Clocks {
 		CompletableFuture<Lease> second = acquire(locks);
 		this.answered = new CompletableFuture<>();
 		first.cancel(false);
-		assertThatExceptionOfType(CompletionException.class).isThrownBy(singleAttempt(locks)::join)
-			.withCauseInstanceOf(QuorumUnavailableException.class);
-		this.granting = true;
+		CompletableFuture<Lease> attempt = singleAttempt(locks);
 		this.answered.complete(null);
-		assertThat(second).isCompleted();
+		assertThat(attempt).failsWithin(Duration.ZERO)
+			.withThrowableThat()
+			.withCauseInstanceOf(QuorumUnavailableException.class);
+		CompletableFuture<Lease> third = acquire(locks);
+		this.granting = true;
+		second.cancel(false);
+		assertThat(third).isCompleted();
 		assertThatExceptionOfType(CompletionException.class).isThrownBy(singleAttempt(locks)::join)
 			.withCauseInstanceOf(LockBusyException.class);
 	}

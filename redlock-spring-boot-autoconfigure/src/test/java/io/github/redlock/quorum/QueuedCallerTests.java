@@ -200,6 +200,39 @@ class QueuedCallerTests {
 			.withMessageContaining("another caller in this instance");
 	}
 
+	@Test
+	void doesNotReportAHolderThatAFormerCallerFoundBeforeItArrived() {
+		Lease held = acquireElsewhere("a").join();
+		acquireElsewhere("b");
+		CompletableFuture<Lease> former = acquire("a", PATIENT);
+		acquire("a b", PATIENT.withWaitFor(ROUND_TRIP.multipliedBy(6)));
+		this.world.run(ROUND_TRIP.multipliedBy(5));
+		held.closeAsync();
+		former.cancel(false);
+		CompletableFuture<Lease> late = acquire("a", ONCE);
+		this.world.run(CALL_TIMEOUT);
+		assertThat(late).isCompleted();
+	}
+
+	@Test
+	void reportsALocalHolderDespiteAnOutage() {
+		acquire("b", PATIENT);
+		this.world.run(ROUND_TRIP);
+		this.world.slowDownMaster(Duration.ofMinutes(1));
+		acquire("a", PATIENT);
+		this.world.run(CALL_TIMEOUT);
+		assertThatFailure(acquire("a b", ONCE)).withMessageContaining("another caller in this instance");
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "32, No quorum", "33, requested by other callers" })
+	void looksPastALimitedNumberOfQueuedCallers(int queued, String message) {
+		this.world.slowDownMaster(Duration.ofMinutes(1));
+		acquire("0", PATIENT);
+		IntStream.range(0, queued).forEach((key) -> acquire(key + " " + (key + 1), PATIENT));
+		assertThatFailure(acquire(String.valueOf(queued), ONCE)).withMessageContaining(message);
+	}
+
 	private void assertThatRandomCallersFindTheMastersUnavailable(long seed) {
 		SplittableRandom random = new SplittableRandom(seed);
 		List<CompletableFuture<Lease>> callers = new ArrayList<>();
@@ -224,9 +257,10 @@ class QueuedCallerTests {
 		return acquire("c", ONCE);
 	}
 
-	private void acquireElsewhere(String keys) {
-		this.world.process().acquireAsync(List.of(keys.split(" ")), PATIENT);
+	private CompletableFuture<Lease> acquireElsewhere(String keys) {
+		CompletableFuture<Lease> lease = this.world.process().acquireAsync(List.of(keys.split(" ")), PATIENT);
 		this.world.run(ROUND_TRIP.multipliedBy(5));
+		return lease;
 	}
 
 	private ThrowableAssertAlternative<?> assertThatFailure(CompletableFuture<Lease> caller) {

@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CallerQueues<C extends CallerQueues.Caller> {
 
+	/** How far {@link #blockers} follows a chain, since thousands of callers may ask. */
+	private static final int MAX_DEPTH = 32;
+
 	private final Map<String, Set<C>> queues = new HashMap<>();
 
 	private final Set<C> callers = new LinkedHashSet<>();
@@ -87,8 +90,8 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 		Set<C> visited = new HashSet<>(Set.of(caller));
 		for (String key : caller.keys()) {
 			C current = at(key, 0);
-			while (current != null && visited.add(current)) {
-				C ahead = lookPast.test(current) ? anyAheadOf(current) : null;
+			for (int depth = 0; current != null && visited.add(current); depth++) {
+				C ahead = (depth < MAX_DEPTH && lookPast.test(current)) ? anyAheadOf(current) : null;
 				if (ahead == null) {
 					blockers.add(current);
 				}

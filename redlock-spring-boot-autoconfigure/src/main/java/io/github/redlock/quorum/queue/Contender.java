@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.LockRequest;
@@ -93,11 +94,8 @@ public final class Contender {
 
 	/**
 	 * Request the first round now.
-	 * @param previous the contender of the caller that has left before this one, whose
-	 * result applies until this one has its own
 	 */
-	public void begin(@Nullable Contender previous) {
-		this.sharedResult = (previous != null) ? previous.sharedResult : null;
+	public void begin() {
 		this.schedule.begin();
 	}
 
@@ -232,22 +230,13 @@ public final class Contender {
 	}
 
 	/**
-	 * Take over the result of another contender, so that the next one {@linkplain #begin
-	 * inherits} it.
-	 */
-	public void adopt(LostRound lost) {
-		this.sharedResult = lost;
-	}
-
-	/**
 	 * Return why a caller behind these contenders cannot acquire its keys.
 	 * @return the latest lost or overdue round of one of them, preferably one that names
 	 * the holder; {@code null} if none applies to the keys
 	 */
-	public static @Nullable LostRound sharedResultOf(List<Contender> contenders, List<String> keys) {
+	public static @Nullable LostRound sharedResultOf(Stream<Contender> contenders, List<String> keys) {
 		Set<String> requested = new HashSet<>(keys);
-		return contenders.stream()
-			.map((contender) -> contender.sharedResult)
+		return contenders.map((contender) -> contender.sharedResult)
 			.filter(Objects::nonNull)
 			.filter((lost) -> lost.appliesTo(requested))
 			.min(Comparator.comparing((lost) -> lost.holder() == null))
