@@ -17,9 +17,10 @@
 package io.github.redlock.quorum;
 
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
+import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 import io.github.redlock.quorum.queue.Contender;
@@ -29,12 +30,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fails a caller whose wait time elapses behind other callers of this process. It has not
- * asked the masters, so it reports what the callers that block it have found: a holder,
- * an outage or an overload.
+ * asked the masters, so it reports what its <i>blockers</i>, the callers ahead, have
+ * found: a holder, an outage or an overload.
  * <p>
- * These may still be asking, or may be about to give up. The caller therefore stays
- * queued for a grace period of up to one call timeout. If it becomes the first meanwhile,
- * it asks the masters itself. Confined to the event loop.
+ * A blocker may still be asking, or may be about to leave. The caller therefore stays
+ * queued until the reason is known or all blockers have {@linkplain Contender#settled()
+ * settled}, for at most one call timeout. If it becomes the first meanwhile, it asks the
+ * masters itself. Confined to the event loop.
  */
 final class QueueTimeout {
 
@@ -42,10 +44,12 @@ final class QueueTimeout {
 
 	private final AcquisitionContext context;
 
-	/** Ends the wait time, and then the grace period. */
+	/** Includes former ones, since a blocker that has given up may know the reason. */
+	private final Set<Contender> blockers = new LinkedHashSet<>();
+
+	/** Ends the wait time, and then the wait for the blockers. */
 	private Timer.Cancellable timer = Timer.Cancellable.NONE;
 
-	/** Until this is set, the caller has at least one blocker. */
 	private boolean stopped;
 
 	QueueTimeout(Acquisition caller, AcquisitionContext context) {
@@ -58,10 +62,9 @@ final class QueueTimeout {
 	}
 
 	void expire() {
-		seekReason(List.of());
+		giveUpOrAwaitBlockers();
 		if (!this.stopped) {
-			List<Contender> asking = askingBlockers();
-			schedule(() -> endGracePeriod(asking), this.context.quorum().callTimeout());
+			schedule(this::giveUp, this.context.quorum().callTimeout());
 		}
 	}
 
@@ -71,81 +74,62 @@ final class QueueTimeout {
 	void stop() {
 		this.stopped = true;
 		this.timer.cancel();
-		// its task refers to earlier callers, which would stay in memory as a chain
-		this.timer = Timer.Cancellable.NONE;
+		// or each caller would keep all earlier ones in memory
+		this.blockers.clear();
 	}
 
 	private void schedule(Runnable step, Duration delay) {
 		this.timer = this.context.quorum().loop().scheduleForCaller(() -> this.caller.runOrFail(step), delay);
 	}
 
-	/**
-	 * Give up if the reason is known. Otherwise, have the blockers ask the masters, and
-	 * check again.
-	 * @param former the blockers at the last check, which may have failed since
-	 */
-	private void seekReason(List<Contender> former) {
+	private void giveUpOrAwaitBlockers() {
 		if (this.stopped) {
 			return;
 		}
-		if (this.context.remainingOfLeaseOn(this.caller.keys()) != null) {
-			this.caller.giveUpBehindOthers();
+		addCurrentBlockers();
+		List<Contender> unsettled = this.blockers.stream().filter((blocker) -> !blocker.isSettled()).toList();
+		boolean reasonKnown = isHeldHere() || resultOf(this.blockers.stream().filter(Contender::isSettled)) != null;
+		if (reasonKnown || unsettled.isEmpty()) {
+			giveUp();
 			return;
 		}
-		// a queued caller without time left soon leaves, which may unblock this one
-		List<Contender> blockers = blockersLookingPast(Acquisition::hasTimeLeft);
-		LostRound lost = resultOf(blockers, former);
-		if (lost == null) {
-			blockers.forEach(Contender::beginFirstRoundEarly);
-		}
-		CompletableFuture<?> reasonKnown = (lost != null) ? lost.holderResolved() : anyAttemptEnded(blockers);
-		if (reasonKnown.isDone()) {
-			giveUp(blockers, lost);
-		}
-		else {
-			// in a later task, so that a blocker that gives up has left the queues
-			reasonKnown.thenRunAsync(() -> this.caller.runOrFail(() -> seekReason(blockers)),
-					this.context.quorum().loop()::executeForCaller);
+		unsettled.forEach(Contender::beginFirstRoundEarly);
+		// in a later task, so that a blocker that gives up has left the queues
+		Executor later = this.context.quorum().loop()::executeForCaller;
+		unsettled.get(0).settled().thenRunAsync(() -> this.caller.runOrFail(this::giveUpOrAwaitBlockers), later);
+	}
+
+	// a queued caller with time left will neither learn anything nor leave
+	private void addCurrentBlockers() {
+		for (Acquisition ahead : this.context.callers().ahead(this.caller)) {
+			if (this.context.callers().isFirstForAllKeys(ahead) || !ahead.hasTimeLeft()) {
+				this.blockers.add(ahead.contender());
+			}
 		}
 	}
 
-	// one suffices: if it is still ahead afterwards, it holds its keys or keeps waiting
-	private static CompletableFuture<?> anyAttemptEnded(List<Contender> blockers) {
-		return CompletableFuture
-			.anyOf(blockers.stream().map(Contender::firstAttemptEnded).toArray(CompletableFuture[]::new));
-	}
-
-	// the current blockers may have begun to ask too recently to have noticed an outage
-	private void endGracePeriod(List<Contender> askingAtItsStart) {
-		List<Contender> asking = askingBlockers();
-		giveUp(asking, resultOf(asking, askingAtItsStart));
-	}
-
-	private @Nullable LostRound resultOf(List<Contender> current, List<Contender> former) {
-		return Contender.sharedResultOf(Stream.concat(current.stream(), former.stream()), this.caller.keys());
-	}
-
-	/**
-	 * Return the ends of the chains ahead, which ask the masters or hold their locks.
-	 */
-	private List<Contender> askingBlockers() {
-		return blockersLookingPast((queued) -> true);
-	}
-
-	private List<Contender> blockersLookingPast(Predicate<Acquisition> queued) {
-		return this.context.callers().blockers(this.caller, queued).stream().map(Acquisition::contender).toList();
-	}
-
-	private void giveUp(List<Contender> blockers, @Nullable LostRound lost) {
-		if (lost != null) {
+	private void giveUp() {
+		LostRound lost = resultOf(this.blockers.stream());
+		if (isHeldHere()) {
+			this.caller.giveUpBehindOthers();
+		}
+		else if (lost != null) {
 			this.caller.giveUp(lost);
 		}
-		else if (blockers.stream().allMatch(Contender::isFirstRoundInLimiter)) {
+		else if (this.blockers.stream().anyMatch(Contender::isFirstRoundInLimiter)) {
 			this.caller.giveUpOverloaded();
 		}
 		else {
 			this.caller.giveUpBehindOthers();
 		}
+	}
+
+	private boolean isHeldHere() {
+		return this.context.remainingOfLeaseOn(this.caller.keys()) != null;
+	}
+
+	private @Nullable LostRound resultOf(Stream<Contender> contenders) {
+		return Contender.sharedResultOf(contenders, this.caller.keys());
 	}
 
 }

@@ -16,16 +16,13 @@
 
 package io.github.redlock.quorum.queue;
 
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
@@ -39,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CallerQueues<C extends CallerQueues.Caller> {
 
-	/** How far {@link #blockers} follows a chain, since thousands of callers may ask. */
+	/** How far {@link #ahead} follows a chain, since thousands of callers may ask. */
 	private static final int MAX_DEPTH = 32;
 
 	private final Map<String, Set<C>> queues = new HashMap<>();
@@ -81,24 +78,18 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 	}
 
 	/**
-	 * Return whom a caller waits for: the first one in each of its queues. That one may
-	 * itself be queued for another key, and so on, as in a wait-for graph.
-	 * @param lookPast whether to replace such a queued caller by one that it waits for
+	 * Return whom a caller waits for: the first one in each of its queues. If that one is
+	 * queued for another key, one that it waits for follows, and so on.
 	 */
-	public List<C> blockers(C caller, Predicate<C> lookPast) {
-		List<C> blockers = new ArrayList<>();
-		Set<C> visited = new HashSet<>(Set.of(caller));
+	public Set<C> ahead(C caller) {
+		Set<C> ahead = new LinkedHashSet<>();
 		for (String key : caller.keys()) {
-			C current = at(key, 0);
-			for (int depth = 0; current != null && visited.add(current); depth++) {
-				C ahead = (depth < MAX_DEPTH && lookPast.test(current)) ? anyAheadOf(current) : null;
-				if (ahead == null) {
-					blockers.add(current);
-				}
-				current = ahead;
+			C next = at(key, 0);
+			for (int depth = 0; depth <= MAX_DEPTH && next != null && next != caller && ahead.add(next); depth++) {
+				next = anyAheadOf(next);
 			}
 		}
-		return blockers;
+		return ahead;
 	}
 
 	private @Nullable C anyAheadOf(C caller) {

@@ -48,9 +48,9 @@ import org.jspecify.annotations.Nullable;
  * Confined to the event loop.
  *
  * <pre>{@code
- * begin --> RetrySchedule --> awaitLimiter --> beginRound --> roundDecided --> succeed
- *                ^                                               | lost
- *                +------------------ delay ---------------- RetryPolicy -----> giveUp
+ * begin, or --> RetrySchedule --> awaitLimiter --> beginRound --> roundDecided --> succeed
+ * rejoinQueues       ^                                               | lost
+ *                    +------------------ delay ---------------- RetryPolicy -----> giveUp
  * }</pre>
  */
 public final class Contender {
@@ -80,7 +80,7 @@ public final class Contender {
 
 	private @Nullable LostRound sharedResult;
 
-	private final CompletableFuture<@Nullable Void> firstAttemptEnded = new CompletableFuture<>();
+	private CompletableFuture<@Nullable Void> settled = new CompletableFuture<>();
 
 	public Contender(Caller caller, Quorum quorum, Tickets tickets, Announcements announcements,
 			RandomGenerator random) {
@@ -224,9 +224,13 @@ public final class Contender {
 
 	private void share(LostRound lost) {
 		this.sharedResult = lost;
-		if (!this.firstAttemptEnded.isDone() && this.caller.hasTimeLeft()) {
-			lost.holderResolved().thenRun(() -> this.firstAttemptEnded.complete(null));
-		}
+		this.settled = isSettled() ? new CompletableFuture<>() : this.settled;
+		lost.holderResolved().thenRun(() -> {
+			// without time left, the caller soon leaves, which may unblock others
+			if (lost == this.sharedResult && this.caller.hasTimeLeft()) {
+				this.settled.complete(null);
+			}
+		}).exceptionally(EventLoop::logFailure);
 	}
 
 	/**
@@ -244,11 +248,15 @@ public final class Contender {
 	}
 
 	/**
-	 * Return a future that completes once the caller has the lock, has failed, or has
-	 * lost a round with time left. Extra rounds still belong to the first attempt.
+	 * Return a future that completes once the callers behind can learn no more: this
+	 * caller has the lock, has left, or keeps waiting after a lost round.
 	 */
-	public CompletableFuture<?> firstAttemptEnded() {
-		return this.firstAttemptEnded;
+	public CompletableFuture<?> settled() {
+		return this.settled;
+	}
+
+	public boolean isSettled() {
+		return this.settled.isDone();
 	}
 
 	/**
@@ -273,7 +281,7 @@ public final class Contender {
 	 * waiting.
 	 */
 	public void stop() {
-		this.firstAttemptEnded.complete(null);
+		this.settled.complete(null);
 		this.schedule.end();
 		if (this.waitingRound != null) {
 			this.waitingRound.cancel();
