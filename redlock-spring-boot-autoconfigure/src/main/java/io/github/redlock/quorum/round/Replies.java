@@ -178,8 +178,16 @@ public final class Replies {
 		return isMajority(Math.max(heldByOneOwner(), heldByForeignOwners()));
 	}
 
+	/**
+	 * Return the largest number of masters that name a foreign holder of the same key.
+	 */
 	private int heldByForeignOwners() {
-		return count((reply) -> reply instanceof Busy busy && busy.isForeign());
+		return (int) max(
+				(reply) -> (reply instanceof Busy busy && busy.isForeign()) ? heldByForeignOwners(busy.keyIndex()) : 0);
+	}
+
+	private int heldByForeignOwners(int keyIndex) {
+		return count((reply) -> reply instanceof Busy busy && busy.isForeign() && busy.keyIndex() == keyIndex);
 	}
 
 	/**
@@ -210,8 +218,8 @@ public final class Replies {
 
 	/**
 	 * Describe the holder that most masters name. Unless one owner has a majority,
-	 * foreign ones count as one holder: Redisson's Redlock has another owner on each
-	 * master.
+	 * foreign ones of a key count as one holder: Redisson's Redlock has another owner on
+	 * each master.
 	 * @return the reply with the median token, and among those the median queue, since a
 	 * single master may have missed a request; {@code null} if no master names one
 	 */
@@ -221,7 +229,8 @@ public final class Replies {
 			.filter(Busy.class::isInstance)
 			.map(Busy.class::cast)
 			.sorted(Comparator.comparingLong(Busy::token).thenComparingInt((busy) -> busy.queue().others()))
-			.collect(Collectors.groupingBy((busy) -> (joinForeign && busy.isForeign()) ? "foreign" : busy.owner()));
+			.collect(Collectors
+				.groupingBy((busy) -> (joinForeign && busy.isForeign()) ? "foreign " + busy.keyIndex() : busy.owner()));
 		List<Busy> most = byHolder.values().stream().max(Comparator.comparingInt(List::size)).orElse(List.of());
 		return most.isEmpty() ? null : most.get((most.size() - 1) / 2);
 	}

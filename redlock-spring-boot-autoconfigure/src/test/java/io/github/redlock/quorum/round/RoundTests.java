@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -475,6 +476,17 @@ class RoundTests implements Clocks {
 		assertThat(attempt).failsWithin(Duration.ZERO).withThrowableThat().withCauseInstanceOf(LockBusyException.class);
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "0, 0, 1, a", "1, 0, 0, a", "0, 1, 1, b", "0, 1, 2," })
+	void namesAForeignHolderOnlyForAKeyThatAMajorityNames(int first, int second, int third, @Nullable String key) {
+		List<RecordingMaster> masters = List.of(heldByForeignOwner("x:1", first), heldByForeignOwner("y:1", second),
+				heldByForeignOwner("z:1", third));
+		Round round = round(quorum(masters), new LockRequest(List.of("a", "b", "c"), "owner", REQUEST.lease()));
+		this.loop.submit(round::begin);
+		LostRound lost = round.lost();
+		assertThat(Optional.ofNullable(lost.holder()).map(lost::keyOf)).isEqualTo(Optional.ofNullable(key));
+	}
+
 	@Test
 	void waitsForASlowMasterIfItsVoteIsNeeded() {
 		RecordingMaster failing = new RecordingMaster();
@@ -498,6 +510,11 @@ class RoundTests implements Clocks {
 
 	private static RecordingMaster heldBy(String owner) {
 		return RecordingMaster.answering(new Busy(0, Duration.ofSeconds(1), 1, owner, QueueState.NONE, owner, false));
+	}
+
+	private static RecordingMaster heldByForeignOwner(String owner, int keyIndex) {
+		return RecordingMaster
+			.answering(new Busy(keyIndex, Duration.ofSeconds(1), 0, owner, QueueState.NONE, owner, true));
 	}
 
 	private CompletableFuture<AcquireReply> repair(Round round, int index) {
