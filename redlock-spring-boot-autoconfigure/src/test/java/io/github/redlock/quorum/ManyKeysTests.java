@@ -78,6 +78,28 @@ class ManyKeysTests {
 	}
 
 	@Test
+	void waitsForOneHolderOfEachKeyInLinearTime() {
+		List<Lease> holders = new CountingKeys().stream()
+			.map((key) -> this.process.acquireAsync(List.of(key), PATIENT).join())
+			.toList();
+		CompletableFuture<Lease> next = this.process.acquireAsync(this.keys, PATIENT);
+		holders.forEach(Lease::closeAsync);
+		assertThat(next).isCompleted();
+		assertThat(this.keys.reads / KEYS).isBetween(1, MAX_READS_PER_KEY);
+	}
+
+	@Test
+	void callersThatGiveUpDoNotReadAllKeysOfAQueuedCallerAhead() {
+		this.process.acquireAsync(List.of("key:" + (KEYS - 1)), PATIENT).join();
+		this.process.acquireAsync(this.keys, PATIENT);
+		for (int caller = 0; caller < KEYS; caller++) {
+			assertThat(this.process.acquireAsync(List.of("key:0"), PATIENT.withWaitFor(Duration.ZERO)))
+				.isCompletedExceptionally();
+		}
+		assertThat(this.keys.reads / KEYS).isBetween(1, MAX_READS_PER_KEY);
+	}
+
+	@Test
 	void callersThatAreCancelledTogetherBeginNoRound() {
 		List<CompletableFuture<Lease>> cancelled = new ArrayList<>(List.of(waitForAnotherProcess()));
 		IntStream.range(0, 300).forEach((i) -> cancelled.add(this.process.acquireAsync(this.keys, PATIENT)));

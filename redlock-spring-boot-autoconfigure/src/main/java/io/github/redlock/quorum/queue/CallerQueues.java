@@ -18,9 +18,11 @@ package io.github.redlock.quorum.queue;
 
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -41,12 +43,29 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 
 	private final Map<String, Set<C>> queues = new HashMap<>();
 
-	private final Set<C> callers = new LinkedHashSet<>();
+	/**
+	 * All callers, each with the index of its first key on which another one is ahead.
+	 */
+	private final Map<C, Integer> blockedAt = new LinkedHashMap<>();
 
 	public void enter(C caller) {
-		this.callers.add(caller);
+		this.blockedAt.put(caller, 0);
 		caller.keys()
 			.forEach((key) -> this.queues.computeIfAbsent(key, (absent) -> new LinkedHashSet<>(2)).add(caller));
+		advance(caller);
+	}
+
+	// never goes back, since nobody overtakes the first caller of a key
+	private void advance(C caller) {
+		int index = blockedAt(caller);
+		while (index < caller.keys().size() && at(caller.keys().get(index), 0) == caller) {
+			index++;
+		}
+		this.blockedAt.put(caller, index);
+	}
+
+	private int blockedAt(C caller) {
+		return Objects.requireNonNull(this.blockedAt.get(caller));
 	}
 
 	/**
@@ -55,7 +74,7 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 	 * @return those that are now the first in all of their queues instead
 	 */
 	public Set<C> leave(C caller) {
-		this.callers.remove(caller);
+		this.blockedAt.remove(caller);
 		Set<C> next = new LinkedHashSet<>();
 		for (String key : caller.keys()) {
 			boolean wasFirst = (at(key, 0) == caller);
@@ -66,6 +85,7 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 				next.add(first);
 			}
 		}
+		next.forEach(this::advance);
 		next.removeIf((first) -> !isFirstForAllKeys(first));
 		return next;
 	}
@@ -74,7 +94,7 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 	 * Return whether a caller that has entered its queues is the first in all of them.
 	 */
 	public boolean isFirstForAllKeys(C caller) {
-		return anyAheadOf(caller) == null;
+		return blockedAt(caller) == caller.keys().size();
 	}
 
 	/**
@@ -86,20 +106,10 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 		for (String key : caller.keys()) {
 			C next = at(key, 0);
 			for (int depth = 0; depth <= MAX_DEPTH && next != null && next != caller && ahead.add(next); depth++) {
-				next = anyAheadOf(next);
+				next = isFirstForAllKeys(next) ? null : at(next.keys().get(blockedAt(next)), 0);
 			}
 		}
 		return ahead;
-	}
-
-	private @Nullable C anyAheadOf(C caller) {
-		for (String key : caller.keys()) {
-			C first = at(key, 0);
-			if (first != caller) {
-				return first;
-			}
-		}
-		return null;
 	}
 
 	/**
@@ -124,7 +134,7 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 	 * Return all callers, in the order of their arrival.
 	 */
 	public Stream<C> all() {
-		return this.callers.stream();
+		return this.blockedAt.keySet().stream();
 	}
 
 	private @Nullable C at(String key, int position) {
