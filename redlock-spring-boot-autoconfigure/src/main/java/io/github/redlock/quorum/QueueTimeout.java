@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 import io.github.redlock.quorum.queue.Contender;
@@ -34,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * found: a holder, an outage or an overload.
  * <p>
  * A blocker may still be asking, or may be about to leave. The caller therefore stays
- * queued until the reason is known or all blockers have {@linkplain Contender#settled()
+ * queued until the reason is known or all blockers have {@linkplain Contender#isSettled()
  * settled}, for at most one call timeout. If it becomes the first meanwhile, it asks the
  * masters itself. Confined to the event loop.
  */
@@ -49,6 +48,8 @@ final class QueueTimeout {
 
 	/** Ends the wait time, and then the wait for the blockers. */
 	private Timer.Cancellable timer = Timer.Cancellable.NONE;
+
+	private Timer.Cancellable nextCheck = Timer.Cancellable.NONE;
 
 	private boolean stopped;
 
@@ -74,7 +75,9 @@ final class QueueTimeout {
 	void stop() {
 		this.stopped = true;
 		this.timer.cancel();
+		this.nextCheck.cancel();
 		// or each caller would keep all earlier ones in memory
+		this.nextCheck = Timer.Cancellable.NONE;
 		this.blockers.clear();
 	}
 
@@ -94,9 +97,7 @@ final class QueueTimeout {
 			return;
 		}
 		unsettled.forEach(Contender::beginFirstRoundEarly);
-		// in a later task, so that a blocker that gives up has left the queues
-		Executor later = this.context.quorum().loop()::executeForCaller;
-		unsettled.get(0).settled().thenRunAsync(() -> this.caller.runOrFail(this::giveUpOrAwaitBlockers), later);
+		this.nextCheck = unsettled.get(0).onceSettled(() -> this.caller.runOrFail(this::giveUpOrAwaitBlockers));
 	}
 
 	// a queued caller with time left will neither learn anything nor leave

@@ -16,6 +16,7 @@
 
 package io.github.redlock.quorum;
 
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Tests for a caller whose wait time elapses behind other callers of its process.
@@ -188,6 +190,18 @@ class QueuedCallerTests {
 		acquire("a", PATIENT);
 		assertThatFailure(acquire(keys, ONCE)).isInstanceOf(QuorumUnavailableException.class)
 			.withMessageStartingWith("The masters could not be asked");
+	}
+
+	@Test
+	void leavesNothingInMemoryWhileTheCallerAheadStillCannotAsk() {
+		this.world.exhaustLimiter(this.process);
+		CompletableFuture<Lease> first = acquire("a", PATIENT);
+		WeakReference<Throwable> failure = new WeakReference<>(assertThatFailure(acquire("a", ONCE)).actual());
+		await().until(() -> {
+			System.gc();
+			return failure.get() == null;
+		});
+		assertThat(first).isNotDone();
 	}
 
 	@Test

@@ -19,6 +19,7 @@ package io.github.redlock.quorum.queue;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -38,6 +39,7 @@ import io.github.redlock.quorum.round.RoundLimiter.WaitingRound;
 import io.github.redlock.quorum.round.Verdict;
 import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.EventLoop;
+import io.github.redlock.quorum.time.Timer;
 import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
@@ -80,7 +82,9 @@ public final class Contender {
 
 	private @Nullable LostRound sharedResult;
 
-	private CompletableFuture<@Nullable Void> settled = new CompletableFuture<>();
+	private boolean settled;
+
+	private final Set<Runnable> settleActions = new LinkedHashSet<>();
 
 	public Contender(Caller caller, Quorum quorum, Tickets tickets, Announcements announcements,
 			RandomGenerator random) {
@@ -224,13 +228,19 @@ public final class Contender {
 
 	private void share(LostRound lost) {
 		this.sharedResult = lost;
-		this.settled = isSettled() ? new CompletableFuture<>() : this.settled;
+		this.settled = false;
 		lost.holderResolved().thenRun(() -> {
 			// without time left, the caller soon leaves, which may unblock others
 			if (lost == this.sharedResult && this.caller.hasTimeLeft()) {
-				this.settled.complete(null);
+				settle();
 			}
 		}).exceptionally(EventLoop::logFailure);
+	}
+
+	private void settle() {
+		this.settled = true;
+		this.settleActions.forEach(this.quorum.loop()::executeForCaller);
+		this.settleActions.clear();
 	}
 
 	/**
@@ -248,15 +258,20 @@ public final class Contender {
 	}
 
 	/**
-	 * Return a future that completes once the callers behind can learn no more: this
-	 * caller has the lock, has left, or keeps waiting after a lost round.
+	 * Return whether the callers behind can learn no more: this caller has the lock, has
+	 * left, or keeps waiting after a lost round.
 	 */
-	public CompletableFuture<?> settled() {
+	public boolean isSettled() {
 		return this.settled;
 	}
 
-	public boolean isSettled() {
-		return this.settled.isDone();
+	/**
+	 * Run an action once this unsettled contender has settled. It runs as a later task,
+	 * when a caller that has given up has also left its queues.
+	 */
+	public Timer.Cancellable onceSettled(Runnable action) {
+		this.settleActions.add(action);
+		return () -> this.settleActions.remove(action);
 	}
 
 	/**
@@ -281,7 +296,6 @@ public final class Contender {
 	 * waiting.
 	 */
 	public void stop() {
-		this.settled.complete(null);
 		this.schedule.end();
 		if (this.waitingRound != null) {
 			this.waitingRound.cancel();
@@ -289,6 +303,7 @@ public final class Contender {
 		if (this.round != null) {
 			this.round.abandonIfUndecided();
 		}
+		settle();
 	}
 
 	/**
