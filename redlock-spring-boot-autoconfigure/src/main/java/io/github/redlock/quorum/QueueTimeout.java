@@ -65,7 +65,7 @@ final class QueueTimeout {
 	void expire() {
 		giveUpOrAwaitBlockers();
 		if (!this.stopped) {
-			schedule(this::giveUp, this.context.quorum().callTimeout());
+			schedule(this::giveUpAtDeadline, this.context.quorum().callTimeout());
 		}
 	}
 
@@ -90,14 +90,19 @@ final class QueueTimeout {
 			return;
 		}
 		addCurrentBlockers();
-		List<Contender> unsettled = this.blockers.stream().filter((blocker) -> !blocker.isSettled()).toList();
-		boolean reasonKnown = isHeldHere() || resultOf(this.blockers.stream().filter(Contender::isSettled)) != null;
-		if (reasonKnown || unsettled.isEmpty()) {
+		List<Contender> unsettled = unsettledBlockers();
+		if (unsettled.isEmpty() || isHeldHere()
+				|| resultOf(this.blockers.stream().filter(Contender::isSettled)) != null) {
 			giveUp();
 			return;
 		}
 		unsettled.forEach(Contender::beginFirstRoundEarly);
 		this.nextCheck = unsettled.get(0).onceSettled(() -> this.caller.runOrFail(this::giveUpOrAwaitBlockers));
+	}
+
+	private void giveUpAtDeadline() {
+		addCurrentBlockers();
+		giveUp();
 	}
 
 	// a queued caller with time left will neither learn anything nor leave
@@ -109,6 +114,10 @@ final class QueueTimeout {
 		}
 	}
 
+	private List<Contender> unsettledBlockers() {
+		return this.blockers.stream().filter((blocker) -> !blocker.isSettled()).toList();
+	}
+
 	private void giveUp() {
 		LostRound lost = resultOf(this.blockers.stream());
 		if (isHeldHere()) {
@@ -117,7 +126,7 @@ final class QueueTimeout {
 		else if (lost != null) {
 			this.caller.giveUp(lost);
 		}
-		else if (this.blockers.stream().anyMatch(Contender::isFirstRoundInLimiter)) {
+		else if (unsettledBlockers().stream().anyMatch(Contender::isFirstRoundInLimiter)) {
 			this.caller.giveUpOverloaded();
 		}
 		else {

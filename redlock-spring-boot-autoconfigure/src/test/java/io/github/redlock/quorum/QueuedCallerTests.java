@@ -128,6 +128,17 @@ class QueuedCallerTests {
 	}
 
 	@Test
+	void doesNotReportAnOverloadBecauseOfACallerThatHasLeftTheLimiter() {
+		acquireElsewhere("c");
+		IntStream.range(0, 30).forEach((other) -> acquire("other:" + other, PATIENT));
+		CompletableFuture<Lease> cancelled = acquire("a", PATIENT);
+		acquire("a c", PATIENT);
+		CompletableFuture<Lease> last = acquire("a", ONCE);
+		cancelled.cancel(false);
+		assertThatFailure(last).isInstanceOf(LockBusyException.class);
+	}
+
+	@Test
 	void waitsOnlyOneCallTimeoutHoweverManyCallersAskBeforeIt() {
 		List<String> held = IntStream.range(0, 1000).mapToObj((other) -> "held:" + other).toList();
 		acquireElsewhere(String.join(" ", held));
