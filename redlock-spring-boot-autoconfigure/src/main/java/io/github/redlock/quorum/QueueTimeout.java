@@ -91,8 +91,9 @@ final class QueueTimeout {
 		}
 		addCurrentBlockers();
 		List<Contender> unsettled = unsettledBlockers();
-		if (unsettled.isEmpty() || isHeldHere()
-				|| resultOf(this.blockers.stream().filter(Contender::isSettled)) != null) {
+		// an unsettled blocker may still learn who holds the lock
+		LostRound settledResult = resultOf(this.blockers.stream().filter(Contender::isSettled));
+		if (isHeldHere() || settledResult != null || unsettled.isEmpty()) {
 			giveUp();
 			return;
 		}
@@ -105,7 +106,7 @@ final class QueueTimeout {
 		giveUp();
 	}
 
-	// a queued caller with time left will neither learn anything nor leave
+	// only those that ask the masters or leave soon can change the result
 	private void addCurrentBlockers() {
 		for (Acquisition ahead : this.context.callers().ahead(this.caller)) {
 			if (this.context.callers().isFirstForAllKeys(ahead) || !ahead.hasTimeLeft()) {

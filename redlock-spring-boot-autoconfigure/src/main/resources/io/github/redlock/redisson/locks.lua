@@ -267,10 +267,10 @@ local function queues()
   -- After a lost round, the process may still be waiting. Then it enters the queue of a lock that it has released.
   -- Otherwise, it leaves the queue, unless it has a newer ticket by now. If the lock is free, the first eight processes in the queue are
   -- notified of their position, or only the first one if this process is still waiting.
-  local function after_release(lock, process, ticket, stay_queued, released)
+  local function after_release(lock, process, ticket, stay_queued, was_owner)
     local queue = 'redlock:queue:' .. lock
     if stay_queued then
-      if released and ticket ~= '0' then
+      if was_owner and ticket ~= '0' then
         enter(lock, process, ticket)
       end
     elseif tonumber(call('zscore', queue, process) or math.huge) <= tonumber(ticket) then
@@ -282,7 +282,7 @@ local function queues()
       return
     end
     -- the first process already knows that the lock is free if it has released it, or is blocked
-    if (stay_queued and head == process) or (not released and is_blocked(lock, head)) then
+    if (stay_queued and head == process) or (not was_owner and is_blocked(lock, head)) then
       return
     end
     -- backwards, since Redis writes to the last of these connections first
@@ -574,14 +574,14 @@ local function release(first, last, owner, unanswered, lease, ticket, stay_queue
   end
   -- last, so that a denied channel or a damaged queue leaves no lock behind
   for i = first, last do
-    local held = not (missing and missing[i])
-    if held then
+    local was_owner = not (missing and missing[i])
+    if was_owner then
       -- the channel of Redisson's own lock
       call('publish', string.find(KEYS[i], '{', 1, true) and 'redisson_lock__channel:' .. KEYS[i]
           or 'redisson_lock__channel:{' .. KEYS[i] .. '}', '0')
     end
     if stay_queued == '1' or call('exists', 'redlock:queue:' .. KEYS[i]) == 1 then
-      queues().after_release(KEYS[i], string.sub(owner, 1, 12), ticket, stay_queued == '1', held)
+      queues().after_release(KEYS[i], string.sub(owner, 1, 12), ticket, stay_queued == '1', was_owner)
     end
   end
   return released and '1' or '0'

@@ -46,10 +46,10 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 	/**
 	 * All callers, each with the index of its first key on which another one is ahead.
 	 */
-	private final Map<C, Integer> blockedAt = new LinkedHashMap<>();
+	private final Map<C, Integer> awaitedIndexes = new LinkedHashMap<>();
 
 	public void enter(C caller) {
-		this.blockedAt.put(caller, 0);
+		this.awaitedIndexes.put(caller, 0);
 		caller.keys()
 			.forEach((key) -> this.queues.computeIfAbsent(key, (absent) -> new LinkedHashSet<>(2)).add(caller));
 		advance(caller);
@@ -57,15 +57,15 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 
 	// never goes back, since nobody overtakes the first caller of a key
 	private void advance(C caller) {
-		int index = blockedAt(caller);
+		int index = awaitedIndex(caller);
 		while (index < caller.keys().size() && at(caller.keys().get(index), 0) == caller) {
 			index++;
 		}
-		this.blockedAt.put(caller, index);
+		this.awaitedIndexes.put(caller, index);
 	}
 
-	private int blockedAt(C caller) {
-		return Objects.requireNonNull(this.blockedAt.get(caller));
+	private int awaitedIndex(C caller) {
+		return Objects.requireNonNull(this.awaitedIndexes.get(caller));
 	}
 
 	/**
@@ -74,7 +74,7 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 	 * @return those that are now the first in all of their queues instead
 	 */
 	public Set<C> leave(C caller) {
-		this.blockedAt.remove(caller);
+		this.awaitedIndexes.remove(caller);
 		Set<C> next = new LinkedHashSet<>();
 		for (String key : caller.keys()) {
 			boolean wasFirst = (at(key, 0) == caller);
@@ -94,7 +94,7 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 	 * Return whether a caller that has entered its queues is the first in all of them.
 	 */
 	public boolean isFirstForAllKeys(C caller) {
-		return blockedAt(caller) == caller.keys().size();
+		return awaitedIndex(caller) == caller.keys().size();
 	}
 
 	/**
@@ -106,7 +106,7 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 		for (String key : caller.keys()) {
 			C next = at(key, 0);
 			for (int depth = 0; depth <= MAX_DEPTH && next != null && next != caller && ahead.add(next); depth++) {
-				next = isFirstForAllKeys(next) ? null : at(next.keys().get(blockedAt(next)), 0);
+				next = isFirstForAllKeys(next) ? null : at(next.keys().get(awaitedIndex(next)), 0);
 			}
 		}
 		return ahead;
@@ -134,7 +134,7 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 	 * Return all callers, in the order of their arrival.
 	 */
 	public Stream<C> all() {
-		return this.blockedAt.keySet().stream();
+		return this.awaitedIndexes.keySet().stream();
 	}
 
 	private @Nullable C at(String key, int position) {

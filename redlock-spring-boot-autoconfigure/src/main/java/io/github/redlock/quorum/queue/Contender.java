@@ -259,7 +259,7 @@ public final class Contender {
 
 	/**
 	 * Return whether the callers behind can learn no more: this caller has the lock, has
-	 * left, or keeps waiting after a lost round.
+	 * left, or keeps waiting. Each lost round resets this until its holder is resolved.
 	 */
 	public boolean isSettled() {
 		return this.settled;
