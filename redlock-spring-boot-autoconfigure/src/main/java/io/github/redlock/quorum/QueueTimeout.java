@@ -46,10 +46,12 @@ final class QueueTimeout {
 	/** Includes former ones, since a blocker that has given up may know the reason. */
 	private final Set<Contender> blockers = new LinkedHashSet<>();
 
+	private final Runnable settleListener = this::checkLater;
+
 	/** Ends the wait time, and then the wait for the blockers. */
 	private Timer.Cancellable timer = Timer.Cancellable.NONE;
 
-	private Timer.Cancellable nextCheck = Timer.Cancellable.NONE;
+	private boolean checkSubmitted;
 
 	private boolean stopped;
 
@@ -75,9 +77,8 @@ final class QueueTimeout {
 	void stop() {
 		this.stopped = true;
 		this.timer.cancel();
-		this.nextCheck.cancel();
-		// or each caller would keep all earlier ones in memory
-		this.nextCheck = Timer.Cancellable.NONE;
+		// or each caller would keep all earlier ones in memory, and they would keep it
+		this.blockers.forEach((blocker) -> blocker.removeSettleListener(this.settleListener));
 		this.blockers.clear();
 	}
 
@@ -86,6 +87,7 @@ final class QueueTimeout {
 	}
 
 	private void giveUpOrAwaitBlockers() {
+		this.checkSubmitted = false;
 		if (this.stopped) {
 			return;
 		}
@@ -97,8 +99,18 @@ final class QueueTimeout {
 			giveUp();
 			return;
 		}
-		unsettled.forEach(Contender::beginFirstRoundEarly);
-		this.nextCheck = unsettled.get(0).onceSettled(() -> this.caller.runOrFail(this::giveUpOrAwaitBlockers));
+		for (Contender blocker : unsettled) {
+			blocker.addSettleListener(this.settleListener);
+			blocker.beginFirstRoundEarly();
+		}
+	}
+
+	// in a later task, so that a blocker that gives up has left the queues
+	private void checkLater() {
+		if (!this.checkSubmitted) {
+			this.context.quorum().loop().executeForCaller(() -> this.caller.runOrFail(this::giveUpOrAwaitBlockers));
+			this.checkSubmitted = true;
+		}
 	}
 
 	private void giveUpAtDeadline() {

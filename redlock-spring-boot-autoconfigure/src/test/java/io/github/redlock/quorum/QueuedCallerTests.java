@@ -118,6 +118,18 @@ class QueuedCallerTests {
 	}
 
 	@Test
+	void givesUpOnceAnyCallerAheadHasFoundAHolder() {
+		acquireElsewhere("b");
+		this.world.loseNextAcquisition();
+		acquire("a", PATIENT);
+		acquire("b", PATIENT);
+		acquire("a b c", ONCE);
+		CompletableFuture<Lease> free = acquire("c", ONCE);
+		this.world.run(ROUND_TRIP.multipliedBy(5));
+		assertThat(free).isCompleted();
+	}
+
+	@Test
 	void doesNotReportAShortBurstAsAnOverload() {
 		acquireElsewhere("a c");
 		acquire("a c", ONCE);

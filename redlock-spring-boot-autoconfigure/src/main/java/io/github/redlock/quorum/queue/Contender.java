@@ -39,7 +39,6 @@ import io.github.redlock.quorum.round.RoundLimiter.WaitingRound;
 import io.github.redlock.quorum.round.Verdict;
 import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.EventLoop;
-import io.github.redlock.quorum.time.Timer;
 import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
@@ -84,7 +83,7 @@ public final class Contender {
 
 	private boolean settled;
 
-	private final Set<Runnable> settleActions = new LinkedHashSet<>();
+	private final Set<Runnable> settleListeners = new LinkedHashSet<>();
 
 	public Contender(Caller caller, Quorum quorum, Tickets tickets, Announcements announcements,
 			RandomGenerator random) {
@@ -239,8 +238,7 @@ public final class Contender {
 
 	private void settle() {
 		this.settled = true;
-		this.settleActions.forEach(this.quorum.loop()::executeForCaller);
-		this.settleActions.clear();
+		this.settleListeners.forEach(Runnable::run);
 	}
 
 	/**
@@ -266,12 +264,14 @@ public final class Contender {
 	}
 
 	/**
-	 * Run an action once this unsettled contender has settled. It runs as a later task,
-	 * when a caller that has given up has also left its queues.
+	 * Add a listener, unless it was added before. It must only submit a task.
 	 */
-	public Timer.Cancellable onceSettled(Runnable action) {
-		this.settleActions.add(action);
-		return () -> this.settleActions.remove(action);
+	public void addSettleListener(Runnable listener) {
+		this.settleListeners.add(listener);
+	}
+
+	public void removeSettleListener(Runnable listener) {
+		this.settleListeners.remove(listener);
 	}
 
 	/**
