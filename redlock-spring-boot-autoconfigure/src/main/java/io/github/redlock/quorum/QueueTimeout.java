@@ -77,7 +77,7 @@ final class QueueTimeout {
 	void stop() {
 		this.stopped = true;
 		this.timer.cancel();
-		// or each caller would keep all earlier ones in memory, and they would keep it
+		// references in either direction would keep finished callers in memory
 		this.blockers.forEach((blocker) -> blocker.removeSettleListener(this.settleListener));
 		this.blockers.clear();
 	}
