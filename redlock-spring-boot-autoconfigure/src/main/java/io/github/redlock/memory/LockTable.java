@@ -152,13 +152,12 @@ public final class LockTable {
 				released = true;
 				this.locks.remove(key);
 			}
-			if (stayQueued && held && request.ticket() != 0) {
-				queue(key).enter(request.process(), request.ticket(), this.clock.getAsLong());
+			if (stayQueued) {
+				keepWaiting(key, request, held);
 			}
-			else if (!stayQueued) {
-				leaveQueue(key, request);
+			else {
+				stopWaiting(key, request);
 			}
-			announce(key, held, stayQueued ? request.process() : null);
 		}
 		if (unanswered > (released ? 1 : 0)) {
 			this.tombstones.put(request.owner(), endOf(request));
@@ -180,7 +179,7 @@ public final class LockTable {
 		boolean broken = holder != null && owners.contains(holder);
 		if (broken) {
 			this.locks.remove(key);
-			announce(key, true, null);
+			announcePositions(key);
 		}
 		return broken;
 	}
@@ -312,34 +311,46 @@ public final class LockTable {
 
 	/**
 	 * Remove a process that no longer waits for a key, unless it has a newer ticket by
-	 * now.
+	 * now. If the key is free, notify the first processes.
 	 * @param request the last request of the process
 	 */
-	private void leaveQueue(String key, LockRequest request) {
+	private void stopWaiting(String key, LockRequest request) {
 		this.queues.computeIfPresent(key, (same, queue) -> {
 			queue.leave(request.process(), request.ticket());
 			return queue.isEmptyAt(this.clock.getAsLong()) ? null : queue;
 		});
+		if (canBeClaimed(key)) {
+			announcePositions(key);
+		}
 	}
 
 	/**
-	 * Notify the first processes in the queue of a free key, since some of them may have
-	 * crashed. Nobody is notified if the key was already free, and the first one is
-	 * blocked.
-	 * @param released whether the key was held until now
-	 * @param loser a process that has lost a round and is still waiting; then only the
-	 * first process is notified, unless it is this one
+	 * Keep a process waiting after a lost round. If the key is free, notify the first
+	 * process, unless it is this one.
+	 * @param wasGranted whether a grant has removed the process from the queue
 	 */
-	private void announce(String key, boolean released, @Nullable String loser) {
-		List<String> processes = isHeld(key) ? List.of() : waiting(key);
-		if (processes.isEmpty() || (!released && queue(key).isFirstBlocked(this.clock.getAsLong()))) {
-			return;
+	private void keepWaiting(String key, LockRequest request, boolean wasGranted) {
+		if (wasGranted && request.ticket() != 0) {
+			queue(key).enter(request.process(), request.ticket(), this.clock.getAsLong());
 		}
-		int notified = Math.min(processes.size(), (loser != null) ? 1 : MAX_NOTIFIED);
-		for (int ahead = 0; ahead < notified; ahead++) {
-			if (!processes.get(ahead).equals(loser)) {
-				this.publisher.publish(key, processes.get(ahead), ahead);
+		if (canBeClaimed(key)) {
+			String first = queue(key).processes().get(0);
+			if (!first.equals(request.process())) {
+				this.publisher.publish(key, first, 0);
 			}
+		}
+	}
+
+	// a blocked process is notified when its other key is released
+	private boolean canBeClaimed(String key) {
+		return !isHeld(key) && !waiting(key).isEmpty() && !queue(key).isFirstBlocked(this.clock.getAsLong());
+	}
+
+	// several, since the first ones may have crashed
+	private void announcePositions(String key) {
+		List<String> processes = waiting(key);
+		for (int ahead = 0; ahead < Math.min(processes.size(), MAX_NOTIFIED); ahead++) {
+			this.publisher.publish(key, processes.get(ahead), ahead);
 		}
 	}
 

@@ -1,4 +1,4 @@
--- Removes a lock if it belongs to one of the owners. Notifies the same processes as a release in locks.lua.
+-- Removes a lock if it belongs to one of the owners. Notifies the first eight processes in its queue, as a release in locks.lua does.
 -- KEYS: the lock. ARGV: its channel; the owners as locks.lua reports them, each between spaces. Returns 1 if the lock was removed.
 local scan = redis.pcall('hscan', KEYS[1], '0', 'count', '1')
 -- a key of another type has no known owner

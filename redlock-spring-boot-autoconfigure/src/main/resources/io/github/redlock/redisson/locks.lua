@@ -264,30 +264,35 @@ local function queues()
     return largest_ticket
   end
 
-  -- After a lost round, the process may still be waiting. Then it enters the queue of a lock that it has released.
-  -- Otherwise, it leaves the queue, unless it has a newer ticket by now. If the lock is free, the first eight processes in the queue are
-  -- notified of their position, or only the first one if this process is still waiting.
-  local function after_release(lock, process, ticket, stay_queued, was_owner)
+  -- Returns whether the first process in a queue could acquire the lock now. A blocked one is notified when its other lock is released.
+  local function can_claim(lock, head)
+    return head and call('exists', lock) == 0 and not is_blocked(lock, head)
+  end
+
+  -- Removes a process that no longer waits, unless it has a newer ticket by now. If the lock is free, the first eight processes in the
+  -- queue are notified of their position.
+  local function stop_waiting(lock, process, ticket)
     local queue = 'redlock:queue:' .. lock
-    if stay_queued then
-      if was_owner and ticket ~= '0' then
-        enter(lock, process, ticket)
-      end
-    elseif tonumber(call('zscore', queue, process) or math.huge) <= tonumber(ticket) then
+    if tonumber(call('zscore', queue, process) or math.huge) <= tonumber(ticket) then
       leave(lock, process)
     end
-    local waiting = call('zrange', queue, '0', stay_queued and '0' or '7')
-    local head = waiting[1]
-    if not head or call('exists', lock) == 1 then
-      return
+    local waiting = call('zrange', queue, '0', '7')
+    if can_claim(lock, waiting[1]) then
+      -- backwards, since Redis writes to the last of these connections first
+      for position = #waiting, 1, -1 do
+        announce(lock, waiting[position], position - 1)
+      end
     end
-    -- the first process already knows that the lock is free if it has released it, or is blocked
-    if (stay_queued and head == process) or (not was_owner and is_blocked(lock, head)) then
-      return
+  end
+
+  -- Keeps a process waiting after a lost round: a grant has removed it from the queue. Notifies the first process, unless it is this one.
+  local function keep_waiting(lock, process, ticket, was_granted)
+    if was_granted and ticket ~= '0' then
+      enter(lock, process, ticket)
     end
-    -- backwards, since Redis writes to the last of these connections first
-    for position = #waiting, 1, -1 do
-      announce(lock, waiting[position], position - 1)
+    local head = call('zrange', 'redlock:queue:' .. lock, '0', '0')[1]
+    if head ~= process and can_claim(lock, head) then
+      announce(lock, head, 0)
     end
   end
 
@@ -304,7 +309,7 @@ local function queues()
 
   queue_functions = {announce = announce, enter = enter, leave = leave, evict = evict, reservation = reservation,
       mark_blocked = mark_blocked, is_blocked = is_blocked, is_head = is_head, dequeue = dequeue,
-      after_release = after_release, join = join}
+      stop_waiting = stop_waiting, keep_waiting = keep_waiting, join = join}
   return queue_functions
 end
 
@@ -580,8 +585,10 @@ local function release(first, last, owner, unanswered, lease, ticket, stay_queue
       call('publish', string.find(KEYS[i], '{', 1, true) and 'redisson_lock__channel:' .. KEYS[i]
           or 'redisson_lock__channel:{' .. KEYS[i] .. '}', '0')
     end
-    if stay_queued == '1' or call('exists', 'redlock:queue:' .. KEYS[i]) == 1 then
-      queues().after_release(KEYS[i], string.sub(owner, 1, 12), ticket, stay_queued == '1', was_owner)
+    if stay_queued == '1' then
+      queues().keep_waiting(KEYS[i], string.sub(owner, 1, 12), ticket, was_owner)
+    elseif call('exists', 'redlock:queue:' .. KEYS[i]) == 1 then
+      queues().stop_waiting(KEYS[i], string.sub(owner, 1, 12), ticket)
     end
   end
   return released and '1' or '0'
