@@ -316,6 +316,10 @@ final class Acquisition implements Contender.Caller {
 		return this.options.waitFor().minus(elapsed());
 	}
 
+	boolean hasTimeLeft() {
+		return timeLeft().compareTo(Duration.ZERO) > 0;
+	}
+
 	private Duration elapsed() {
 		return Duration.ofNanos(this.quorum.clocks().nanoTime() - this.start);
 	}

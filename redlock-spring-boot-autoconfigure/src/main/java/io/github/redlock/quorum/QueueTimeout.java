@@ -29,12 +29,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fails a caller whose wait time elapses behind other callers of this process. It has not
- * asked the masters, so it reports what its <i>blockers</i>, the callers ahead, have
- * found: a holder, an outage or an overload.
+ * asked the masters, so it reports what its predecessors have found: a holder, an outage
+ * or an overload.
  * <p>
- * A blocker may still be asking, or may be about to leave. The caller therefore stays
- * queued until the reason is known or all blockers have {@linkplain Contender#isSettled()
- * settled}, for at most one call timeout. If it becomes the first meanwhile, it asks the
+ * A predecessor may have no result yet, or may be about to leave. The caller then stays
+ * queued, for at most one call timeout. If it becomes the first meanwhile, it asks the
  * masters itself. Confined to the event loop.
  */
 final class QueueTimeout {
@@ -43,12 +42,14 @@ final class QueueTimeout {
 
 	private final AcquisitionContext context;
 
-	/** Includes former ones, since a blocker that has given up may know the reason. */
-	private final Set<Contender> blockers = new LinkedHashSet<>();
+	/**
+	 * Includes former ones, since a predecessor that has given up may know the reason.
+	 */
+	private final Set<Acquisition> predecessors = new LinkedHashSet<>();
 
-	private final Runnable settleListener = this::checkLater;
+	private final Runnable progressListener = this::checkLater;
 
-	/** Ends the wait time, and then the wait for the blockers. */
+	/** Ends the wait time, and then the wait for the predecessors. */
 	private Timer.Cancellable timer = Timer.Cancellable.NONE;
 
 	private boolean checkSubmitted;
@@ -65,9 +66,9 @@ final class QueueTimeout {
 	}
 
 	void expire() {
-		giveUpOrAwaitBlockers();
+		check(true);
 		if (!this.stopped) {
-			schedule(this::giveUpAtDeadline, this.context.quorum().callTimeout());
+			schedule(() -> check(false), this.context.quorum().callTimeout());
 		}
 	}
 
@@ -78,68 +79,82 @@ final class QueueTimeout {
 		this.stopped = true;
 		this.timer.cancel();
 		// references in either direction would keep finished callers in memory
-		this.blockers.forEach((blocker) -> blocker.removeSettleListener(this.settleListener));
-		this.blockers.clear();
+		this.predecessors
+			.forEach((predecessor) -> predecessor.contender().removeProgressListener(this.progressListener));
+		this.predecessors.clear();
 	}
 
 	private void schedule(Runnable step, Duration delay) {
 		this.timer = this.context.quorum().loop().scheduleForCaller(() -> this.caller.runOrFail(step), delay);
 	}
 
-	private void giveUpOrAwaitBlockers() {
-		this.checkSubmitted = false;
+	private void check(boolean mayWait) {
 		if (this.stopped) {
 			return;
 		}
-		addCurrentBlockers();
-		List<Contender> unsettled = unsettledBlockers();
-		// an unsettled blocker may still learn who holds the lock
-		LostRound settledResult = resultOf(this.blockers.stream().filter(Contender::isSettled));
-		if (isHeldHere() || settledResult != null || unsettled.isEmpty()) {
-			giveUp();
+		if (this.context.remainingOfLeaseOn(this.caller.keys()) != null) {
+			this.caller.giveUpBehindOthers();
 			return;
 		}
-		for (Contender blocker : unsettled) {
-			blocker.addSettleListener(this.settleListener);
-			blocker.beginFirstRoundEarly();
+		addCurrentPredecessors();
+		List<Acquisition> pending = this.predecessors.stream().filter(QueueTimeout::isPending).toList();
+		if (mayWait && !pending.isEmpty() && !hasFinalReason()) {
+			pending.forEach(this::awaitProgress);
 		}
-	}
-
-	// in a later task, so that a blocker that gives up has left the queues
-	private void checkLater() {
-		if (!this.checkSubmitted) {
-			this.context.quorum().loop().executeForCaller(() -> this.caller.runOrFail(this::giveUpOrAwaitBlockers));
-			this.checkSubmitted = true;
+		else {
+			giveUp();
 		}
-	}
-
-	private void giveUpAtDeadline() {
-		addCurrentBlockers();
-		giveUp();
 	}
 
 	// only those that ask the masters or leave soon can change the result
-	private void addCurrentBlockers() {
+	private void addCurrentPredecessors() {
 		for (Acquisition ahead : this.context.callers().ahead(this.caller)) {
 			if (this.context.callers().isFirstForAllKeys(ahead) || !ahead.hasTimeLeft()) {
-				this.blockers.add(ahead.contender());
+				this.predecessors.add(ahead);
 			}
 		}
 	}
 
-	private List<Contender> unsettledBlockers() {
-		return this.blockers.stream().filter((blocker) -> !blocker.isSettled()).toList();
+	/**
+	 * Return whether a predecessor is worth waiting for: it is about to leave, or has yet
+	 * to find out who holds the lock.
+	 */
+	private static boolean isPending(Acquisition predecessor) {
+		return !predecessor.isDoneWaiting()
+				&& (!predecessor.hasTimeLeft() || !predecessor.contender().hasResolvedResult());
+	}
+
+	// a pending predecessor may still find the holder, or that the lock is free
+	private boolean hasFinalReason() {
+		LostRound reason = bestReason(this.predecessors.stream());
+		boolean namesHolder = reason != null && reason.holder() != null;
+		return namesHolder
+				|| bestReason(this.predecessors.stream().filter((predecessor) -> !isPending(predecessor))) != null;
+	}
+
+	private void awaitProgress(Acquisition predecessor) {
+		predecessor.contender().addProgressListener(this.progressListener);
+		predecessor.contender().beginFirstRoundEarly();
+	}
+
+	// in a later task, so that a predecessor that gives up has left the queues
+	private void checkLater() {
+		if (!this.checkSubmitted) {
+			this.context.quorum().loop().executeForCaller(() -> {
+				this.checkSubmitted = false;
+				this.caller.runOrFail(() -> check(true));
+			});
+			this.checkSubmitted = true;
+		}
 	}
 
 	private void giveUp() {
-		LostRound lost = resultOf(this.blockers.stream());
-		if (isHeldHere()) {
-			this.caller.giveUpBehindOthers();
+		LostRound reason = bestReason(this.predecessors.stream());
+		if (reason != null) {
+			this.caller.giveUp(reason);
 		}
-		else if (lost != null) {
-			this.caller.giveUp(lost);
-		}
-		else if (unsettledBlockers().stream().anyMatch(Contender::isFirstRoundInLimiter)) {
+		else if (this.predecessors.stream()
+			.anyMatch((predecessor) -> predecessor.contender().isFirstRoundInLimiter())) {
 			this.caller.giveUpOverloaded();
 		}
 		else {
@@ -147,12 +162,8 @@ final class QueueTimeout {
 		}
 	}
 
-	private boolean isHeldHere() {
-		return this.context.remainingOfLeaseOn(this.caller.keys()) != null;
-	}
-
-	private @Nullable LostRound resultOf(Stream<Contender> contenders) {
-		return Contender.sharedResultOf(contenders, this.caller.keys());
+	private @Nullable LostRound bestReason(Stream<Acquisition> among) {
+		return Contender.sharedResultOf(among.map(Acquisition::contender), this.caller.keys());
 	}
 
 }

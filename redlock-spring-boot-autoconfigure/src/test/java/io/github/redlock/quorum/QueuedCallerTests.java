@@ -69,6 +69,20 @@ class QueuedCallerTests {
 		assertThatFailure(acquire(keys, ONCE)).withMessageContaining("is held elsewhere");
 	}
 
+	@Test
+	void reportsAKnownHolderWithoutAwaitingTheLastRoundOfTheCallerAhead() {
+		acquireElsewhere("a");
+		this.world.slowDownMaster(Duration.ofMillis(20));
+		Duration wait = Duration.ofMillis(300);
+		CompletableFuture<Lease> ahead = acquire("a", PATIENT.withWaitFor(wait));
+		this.world.run(Duration.ofMillis(1));
+		CompletableFuture<Lease> behind = acquire("a", PATIENT.withWaitFor(wait));
+		this.world.run(wait);
+		assertThat(ahead).isNotDone();
+		assertThat(behind).isDone();
+		assertThatFailure(behind).withMessageContaining("is held elsewhere");
+	}
+
 	@ParameterizedTest
 	@CsvSource({ "a, a", "b, b", "c, c", "b, b d", "c, a c" })
 	void reportsTheHolderOfAKeyThatItSharesWithTheCallerAhead(String held, String keys) {

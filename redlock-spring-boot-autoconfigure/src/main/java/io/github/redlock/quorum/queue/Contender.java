@@ -81,9 +81,10 @@ public final class Contender {
 
 	private @Nullable LostRound sharedResult;
 
-	private boolean settled;
+	private final Set<Runnable> progressListeners = new LinkedHashSet<>();
 
-	private final Set<Runnable> settleListeners = new LinkedHashSet<>();
+	/** Whether the masters have reported a release since the last round began. */
+	private boolean mayBeFree;
 
 	public Contender(Caller caller, Quorum quorum, Tickets tickets, Announcements announcements,
 			RandomGenerator random) {
@@ -92,7 +93,7 @@ public final class Contender {
 		this.tickets = tickets;
 		this.policy = new RetryPolicy(quorum, random);
 		this.schedule = new RetrySchedule(quorum, announcements, caller.keys(),
-				() -> caller.runOrFail(this::awaitLimiter), this::overtakePolls);
+				() -> caller.runOrFail(this::awaitLimiter), this::lockMayBeFree);
 	}
 
 	/**
@@ -114,13 +115,15 @@ public final class Contender {
 	// the limiter orders by time: a poll counts from now, or old waiters starve new ones
 	private void awaitLimiter() {
 		LostRound lost = lastLostRound();
-		boolean poll = lost != null && lost.isProbablyTaken() && !this.schedule.mayBeFree();
+		boolean poll = lost != null && lost.lastsUntilRelease() && !this.mayBeFree;
 		long since = poll ? this.quorum.clocks().nanoTime() : this.caller.startNanos();
 		this.waitingRound = this.quorum.limiter()
 			.begin(since, this::beginRound, stepTimeout(), () -> this.caller.runOrFail(this::limiterTimedOut));
 	}
 
-	private void overtakePolls() {
+	// a round that is already in the limiter is no longer a poll
+	private void lockMayBeFree() {
+		this.mayBeFree = true;
 		if (this.waitingRound != null) {
 			this.waitingRound.reorder(this.caller.startNanos());
 		}
@@ -128,7 +131,7 @@ public final class Contender {
 
 	private void limiterTimedOut() {
 		LostRound lost = lastLostRound();
-		if (lost != null && (lost.isProbablyTaken() || !lost.verdict().isContended())) {
+		if (lost != null && (lost.lastsUntilRelease() || !lost.verdict().isContended())) {
 			this.caller.giveUp(lost);
 		}
 		else {
@@ -150,6 +153,7 @@ public final class Contender {
 		CompletableFuture<Verdict> slotFreed = new CompletableFuture<>();
 		this.caller.runOrFail(() -> {
 			this.rounds++;
+			this.mayBeFree = false;
 			this.schedule.roundBegins();
 			Round next = newRound();
 			this.round = next;
@@ -200,7 +204,7 @@ public final class Contender {
 		Duration timeLeft = this.caller.timeLeft();
 		if (lost.verdict() == Verdict.BUSY && timeLeft.compareTo(Duration.ZERO) <= 0) {
 			// a missing reply may confirm the holder, which makes extra rounds pointless;
-			// after a split vote, the next round awaits all replies instead
+			// after a split vote, the next round waits longer for replies instead
 			lost.holderResolved().thenRun(() -> this.caller.runOrFail(() -> retryOrGiveUp(lost, timeLeft)));
 		}
 		else {
@@ -227,18 +231,11 @@ public final class Contender {
 
 	private void share(LostRound lost) {
 		this.sharedResult = lost;
-		this.settled = false;
-		lost.holderResolved().thenRun(() -> {
-			// without time left, the caller soon leaves, which may unblock others
-			if (lost == this.sharedResult && this.caller.hasTimeLeft()) {
-				settle();
-			}
-		}).exceptionally(EventLoop::logFailure);
+		lost.holderResolved().thenRun(this::notifyListeners).exceptionally(EventLoop::logFailure);
 	}
 
-	private void settle() {
-		this.settled = true;
-		this.settleListeners.forEach(Runnable::run);
+	private void notifyListeners() {
+		this.progressListeners.forEach(Runnable::run);
 	}
 
 	/**
@@ -256,22 +253,22 @@ public final class Contender {
 	}
 
 	/**
-	 * Return whether the callers behind can learn no more: this caller has the lock, has
-	 * left, or keeps waiting. Each lost round resets this until its holder is resolved.
+	 * Return whether there is a result to share that needs no further replies.
 	 */
-	public boolean isSettled() {
-		return this.settled;
+	public boolean hasResolvedResult() {
+		return this.sharedResult != null && this.sharedResult.holderResolved().isDone();
 	}
 
 	/**
-	 * Add a listener, unless it was added before. It must only submit a task.
+	 * Add a listener, unless it was added before. It runs when a result is resolved, and
+	 * when this contender stops. It must only submit a task.
 	 */
-	public void addSettleListener(Runnable listener) {
-		this.settleListeners.add(listener);
+	public void addProgressListener(Runnable listener) {
+		this.progressListeners.add(listener);
 	}
 
-	public void removeSettleListener(Runnable listener) {
-		this.settleListeners.remove(listener);
+	public void removeProgressListener(Runnable listener) {
+		this.progressListeners.remove(listener);
 	}
 
 	/**
@@ -288,7 +285,7 @@ public final class Contender {
 	}
 
 	public boolean isFirstRoundInLimiter() {
-		return this.rounds == 0 && this.waitingRound != null;
+		return this.rounds == 0 && this.waitingRound != null && !this.caller.isDoneWaiting();
 	}
 
 	/**
@@ -303,7 +300,7 @@ public final class Contender {
 		if (this.round != null) {
 			this.round.abandonIfUndecided();
 		}
-		settle();
+		notifyListeners();
 	}
 
 	/**
@@ -350,10 +347,6 @@ public final class Contender {
 
 		/** Return the rest of the wait time, which is negative after its end. */
 		Duration timeLeft();
-
-		default boolean hasTimeLeft() {
-			return timeLeft().compareTo(Duration.ZERO) > 0;
-		}
 
 		/** Return whether it has succeeded, given up or failed. */
 		boolean isDoneWaiting();

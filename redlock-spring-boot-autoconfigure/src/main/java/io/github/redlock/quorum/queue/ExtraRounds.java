@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the rounds of a caller whose wait time has elapsed. It continues briefly while
- * the lock may be free, or all contenders could fail on a free lock. Times of type
- * {@code long} are nanoseconds, by the monotonic clock.
+ * the lock may be free, or all contenders could fail on a free lock.
  */
 final class ExtraRounds {
 
@@ -45,19 +44,19 @@ final class ExtraRounds {
 
 	private final Quorum quorum;
 
-	private final long start;
+	private final long startNanos;
 
 	private int losses;
 
-	private long longestReservation;
+	private Duration longestReservation;
 
-	/** When the lock was first found reserved for a blocked process. */
-	private @Nullable Long blockedSince;
+	/** After how long the lock was first found reserved for a blocked process. */
+	private @Nullable Duration blockedAfter;
 
 	ExtraRounds(Quorum quorum) {
 		this.quorum = quorum;
-		this.start = quorum.clocks().nanoTime();
-		this.longestReservation = quorum.callTimeout().toNanos();
+		this.startNanos = quorum.clocks().nanoTime();
+		this.longestReservation = quorum.callTimeout();
 	}
 
 	/**
@@ -68,26 +67,40 @@ final class ExtraRounds {
 		if (lost.holder() != null) {
 			return null;
 		}
-		long now = this.quorum.clocks().nanoTime();
-		Duration callTimeout = this.quorum.callTimeout();
 		this.losses++;
-		this.longestReservation = Math.max(this.longestReservation, lost.longestReservation().toNanos());
-		boolean queuesMayDecide = lost.verdict().isContended()
-				&& now - this.start < RESERVATIONS_FOR_EVICTIONS * this.longestReservation;
-		if (lost.isReservedForBlockedProcess()) {
-			// if that process does not wait either, it leaves within one call
-			this.blockedSince = Objects.requireNonNullElse(this.blockedSince, now);
-			return (queuesMayDecide && now - this.blockedSince < callTimeout.toNanos()) ? callTimeout : null;
-		}
-		if (this.losses > ROUNDS_REGARDLESS_OF_TIME && !queuesMayDecide) {
-			return null;
-		}
+		this.longestReservation = Durations.max(this.longestReservation, lost.longestReservation());
 		return switch (lost.verdict()) {
-			// masters announce no grants, so only an early round reveals another winner
-			case BUSY, RESERVED, SPLIT -> Durations.min(FIRST_DELAY.plusNanos(now - this.start), callTimeout);
-			case MASTERS_UNSETTLED, CLOCKS_DIFFER -> callTimeout;
+			case BUSY, RESERVED, SPLIT ->
+				lost.isReservedForBlockedProcess() ? delayBehindBlockedProcess() : delayWhileQueuesDecide();
+			case MASTERS_UNSETTLED, CLOCKS_DIFFER -> hasRoundsLeft() ? this.quorum.callTimeout() : null;
 			default -> null;
 		};
+	}
+
+	// if that process does not wait either, it leaves within one call
+	private @Nullable Duration delayBehindBlockedProcess() {
+		Duration elapsed = elapsed();
+		this.blockedAfter = Objects.requireNonNullElse(this.blockedAfter, elapsed);
+		boolean mayLeave = elapsed.minus(this.blockedAfter).compareTo(this.quorum.callTimeout()) < 0;
+		return (mayLeave && hasTimeForEvictions()) ? this.quorum.callTimeout() : null;
+	}
+
+	// masters announce no grants, so only an early round reveals another winner
+	private @Nullable Duration delayWhileQueuesDecide() {
+		return (hasRoundsLeft() || hasTimeForEvictions())
+				? Durations.min(FIRST_DELAY.plus(elapsed()), this.quorum.callTimeout()) : null;
+	}
+
+	private boolean hasRoundsLeft() {
+		return this.losses <= ROUNDS_REGARDLESS_OF_TIME;
+	}
+
+	private boolean hasTimeForEvictions() {
+		return elapsed().compareTo(Durations.multiply(this.longestReservation, RESERVATIONS_FOR_EVICTIONS)) < 0;
+	}
+
+	private Duration elapsed() {
+		return Duration.ofNanos(this.quorum.clocks().nanoTime() - this.startNanos);
 	}
 
 }

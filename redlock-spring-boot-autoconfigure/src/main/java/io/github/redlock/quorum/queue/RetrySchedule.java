@@ -74,16 +74,13 @@ final class RetrySchedule {
 
 	private Timer.Cancellable timer = Timer.Cancellable.NONE;
 
-	/** Whether the lock may have become free since the last round began. */
-	private boolean mayBeFree;
-
 	private Timer.Cancellable foreignReleases = Timer.Cancellable.NONE;
 
 	/**
 	 * Create a schedule.
 	 * @param onRoundDue leads to {@link #roundBegins()} and then to the next wait, unless
 	 * {@link #end()} comes first
-	 * @param onMayBeFree runs whenever the lock may have become free
+	 * @param onMayBeFree runs after each announcement, and once a majority is ready
 	 */
 	RetrySchedule(Quorum quorum, Announcements announcements, List<String> keys, Runnable onRoundDue,
 			Runnable onMayBeFree) {
@@ -142,7 +139,6 @@ final class RetrySchedule {
 	 */
 	void roundBegins() {
 		this.ready.clear();
-		this.mayBeFree = false;
 		setDeadline(POLL_INTERVAL);
 	}
 
@@ -162,6 +158,7 @@ final class RetrySchedule {
 	}
 
 	void announced(Master master, int ahead) {
+		this.onMayBeFree.run();
 		// the processes ahead may have crashed, or other masters may be down
 		askWithin(Durations.multiply(this.quorum.nodeTimeout(), ahead + 1));
 		if (ahead == 0) {
@@ -177,17 +174,15 @@ final class RetrySchedule {
 	void markReady(Master master) {
 		this.ready.set(master.index());
 		if (this.ready.cardinality() >= this.quorum.majority()) {
+			this.onMayBeFree.run();
 			askWithin(Duration.ZERO);
 		}
 	}
 
 	/**
-	 * Record that the lock {@link #mayBeFree()}, and limit the current or the next wait
-	 * for a turn. A pause is not shortened.
+	 * Limit the current or the next wait for a turn. A pause is not shortened.
 	 */
 	void askWithin(Duration limit) {
-		this.mayBeFree = true;
-		this.onMayBeFree.run();
 		if (limit.compareTo(untilDeadline()) <= 0) {
 			setDeadline(limit);
 			if (this.awaitingTurn) {
@@ -227,13 +222,6 @@ final class RetrySchedule {
 	private void roundIsDue() {
 		this.awaitingTurn = false;
 		this.onRoundDue.run();
-	}
-
-	/**
-	 * Return whether the lock may have become free since the last round began.
-	 */
-	boolean mayBeFree() {
-		return this.mayBeFree;
 	}
 
 	/**

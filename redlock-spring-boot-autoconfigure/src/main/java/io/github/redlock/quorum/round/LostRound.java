@@ -74,10 +74,10 @@ public record LostRound(Verdict verdict, LockRequest request, Replies replies, C
 	}
 
 	/**
-	 * Return whether another round is unlikely to succeed before the next announcement.
-	 * Unlike {@link #holder()}, this needs no proof.
+	 * Return whether the masters will probably keep refusing until a holder releases a
+	 * lock. Unlike {@link #holder()}, this needs no proof.
 	 */
-	public boolean isProbablyTaken() {
+	public boolean lastsUntilRelease() {
 		return this.verdict == Verdict.BUSY || this.replies.isHeldOnMajority() || isReservedForBlockedProcess();
 	}
 
