@@ -243,14 +243,14 @@ class ContentionTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(ints = { 0, 5000 })
-	void secondRoundWaitsForASlowMasterIfAnOrphanedLockSplitsTheVote(int waitMillis) {
+	@CsvSource({ "0, 25, 2", "5000, 25, 2", "0, 30, 3", "5000, 30, 3", "0, 49, 3", "5000, 49, 3" })
+	void laterRoundWaitsForASlowMasterIfAnOrphanedLockSplitsTheVote(int waitMillis, int latencyMillis, int rounds) {
 		this.world.addFastMasters();
 		this.world.orphanLock("a");
-		delayMaster(Duration.ofMillis(30));
+		delayMaster(Duration.ofMillis(latencyMillis));
 		CompletableFuture<Lease> lease = laterProcess().acquireAsync(List.of("a"),
 				PATIENT.withWaitFor(Duration.ofMillis(waitMillis)));
-		this.world.run(Duration.ofMillis(2 * 30 + 1));
+		this.world.run(Duration.ofMillis(rounds * latencyMillis + 1));
 		assertThat(lease).succeedsWithin(Duration.ZERO);
 	}
 

@@ -54,14 +54,15 @@ class SplitVoteTests {
 		System.out.printf("split votes: %d leases, longest wait %d ms; with a slow master %d, %d ms%n",
 				healthy.getCount(), healthy.getMax(), backlogged.getCount(), backlogged.getMax());
 		assertThat(backlogged.getCount()).isGreaterThan(healthy.getCount() * 9 / 10);
-		assertThat(backlogged.getMax()).isLessThan(500);
+		assertThat(backlogged.getMax()).isLessThan(100);
 	}
 
 	private static final class Workload {
 
 		private final PausedWorld world = new PausedWorld();
 
-		private final Random random = new Random(1);
+		// with this seed, votes are split twice in a row
+		private final Random random = new Random(8);
 
 		private final LongSummaryStatistics waitMillis = new LongSummaryStatistics();
 

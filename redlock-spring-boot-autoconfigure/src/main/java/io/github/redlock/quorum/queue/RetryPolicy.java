@@ -33,8 +33,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class RetryPolicy {
 
-	/** A first split vote waits a tenth of the node timeout for slow masters. */
-	private static final int SPLIT_TIMEOUT_DIVISOR = 10;
+	/**
+	 * A first split vote waits a tenth of the node timeout for slow masters, and each
+	 * further one ten times as long. By default, the second one thus ends before the
+	 * masters evict its process.
+	 */
+	private static final int SPLIT_TIMEOUT_FACTOR = 10;
 
 	/** Healthy masters may answer this far apart, however short the node timeout is. */
 	private static final Duration MIN_SPLIT_TIMEOUT = Duration.ofMillis(5);
@@ -79,8 +83,11 @@ final class RetryPolicy {
 		if (!lost.verdict().isContended()) {
 			return backOff();
 		}
-		// contenders release their grants soon, but an orphaned lock must expire
-		return (this.splits == 1) ? this.quorum.settings().retryMinDelay() : lost.replies().majorityFreeAfter();
+		if (this.splits == 1) {
+			// the other contenders release their grants soon
+			return this.quorum.settings().retryMinDelay();
+		}
+		return lost.replies().majorityFreeAfter();
 	}
 
 	private Duration backOff() {
@@ -90,16 +97,15 @@ final class RetryPolicy {
 
 	/**
 	 * Return how long a round waits for slow masters that could decide a split vote. At
-	 * first, it is faster to let the queues decide. If they have not, a minority may keep
-	 * an orphaned lock, so the next round waits for all masters.
+	 * first, it is faster to let the queues decide. If they do not, a minority may keep
+	 * an orphaned lock, so the timeout grows with each split vote in a row.
 	 * @param longest the maximum
 	 */
 	Duration splitTimeout(Duration longest) {
-		if (this.splits > 0) {
-			return longest;
-		}
-		Duration timeout = Durations.divide(this.quorum.nodeTimeout(), SPLIT_TIMEOUT_DIVISOR);
-		return Durations.min(Durations.max(timeout, MIN_SPLIT_TIMEOUT), longest);
+		Duration first = Durations.max(Durations.divide(this.quorum.nodeTimeout(), SPLIT_TIMEOUT_FACTOR),
+				MIN_SPLIT_TIMEOUT);
+		double nanos = first.toNanos() * Math.pow(SPLIT_TIMEOUT_FACTOR, this.splits);
+		return Durations.min(Duration.ofNanos((long) nanos), longest);
 	}
 
 }

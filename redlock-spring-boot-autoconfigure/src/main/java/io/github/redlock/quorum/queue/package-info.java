@@ -51,9 +51,9 @@
  * release, the process takes a new ticket for its next caller, and <b>rejoins</b> the
  * queue. The replies count as announcements, so that caller usually needs a single round.
  * <li>In a <b>split vote</b>, each contender wins only a minority. They release it, stay
- * in the queues, and the smallest ticket wins the next round. The first round waits only
- * briefly for slow masters. The next one waits for all, in case an orphaned lock has
- * caused the split.
+ * in the queues, and the smallest ticket wins the next round. A round waits only briefly
+ * for slow masters that could decide it. That time grows with each split vote in a row,
+ * in case an orphaned lock has caused it.
  * </ol>
  * Further concepts apply to other kinds of callers:
  * <ul>
@@ -62,8 +62,7 @@
  * <li>A caller that gives up <b>leaves</b> the queues, or passes its place on to the next
  * caller for the same single key.
  * <li>A caller that times out behind others reports their <b>shared result</b>, the last
- * lost round. If there is none yet, it briefly waits for them to <b>settle</b>
- * ({@code QueueTimeout}).
+ * lost round. If there is none yet, it briefly waits for one ({@code QueueTimeout}).
  * <li>A caller whose wait time has elapsed gets <b>extra rounds</b> unless a majority
  * names the same holder, or too few masters answer. Their limit suffices to resolve a
  * split vote, and to evict crashed processes. Otherwise, all contenders could fail on a
