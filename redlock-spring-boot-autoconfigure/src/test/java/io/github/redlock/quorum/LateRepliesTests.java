@@ -61,6 +61,36 @@ class LateRepliesTests {
 	}
 
 	@Test
+	void overdueRoundAsksAMasterThatHasResumed() {
+		failOneMasterJustBeforeAnotherResumes();
+		CompletableFuture<Lease> caller = acquire(PATIENT);
+		this.world.run(Duration.ofMillis(10));
+		assertThat(caller).as("the other master is still suspended").isNotDone();
+		assertAcquiresWithin(Duration.ofMillis(50), caller);
+		assertThat(this.fleet.requests("release")).isZero();
+	}
+
+	@Test
+	void resumedMasterThatFailsAgainDoesNotProlongTheWaitTime() {
+		failOneMasterJustBeforeAnotherResumes();
+		CompletableFuture<Lease> caller = acquire(PATIENT.withWaitFor(Duration.ofMillis(55)));
+		this.world.run(Duration.ofMillis(30));
+		this.fleet.dropRequests(2, true);
+		this.world.run(Duration.ofMillis(26));
+		assertFindsNoQuorum(caller);
+		assertThat(caller).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("no answer yet");
+	}
+
+	private void failOneMasterJustBeforeAnotherResumes() {
+		this.fleet.dropRequests(2, true);
+		this.world.run(Duration.ofSeconds(3));
+		this.fleet.dropRequests(2, false);
+		// it resumes with the next ping, 20 ms later
+		this.world.run(Duration.ofMillis(180));
+		this.fleet.dropRequests(1, true);
+	}
+
+	@Test
 	void roundIsRepeatedIfLessThanTwoThirdsOfTheLeaseWouldBeLeft() {
 		this.fleet.stallMasters(Duration.ofMillis(400));
 		CompletableFuture<Duration> remaining = acquire(PATIENT.withLease(Duration.ofMillis(900)))

@@ -52,6 +52,9 @@ final class Claim {
 	/** The requests for the lock that the master may still execute. */
 	private int unanswered;
 
+	/** Whether the master was suspended, and thus not asked. */
+	private boolean skipped;
+
 	private @Nullable CompletableFuture<AcquireReply> lastRepair;
 
 	/** Whether the master did not hold the lock when it was released. */
@@ -64,6 +67,7 @@ final class Claim {
 	}
 
 	void acquire(long proposal) {
+		this.skipped = this.master.isSuspended();
 		this.unanswered++;
 		this.firstRequest = this.master.acquire(this.round.request(), proposal, (reply) -> {
 			if (!reply.isTimeout()) {
@@ -75,6 +79,17 @@ final class Claim {
 
 	boolean expectsReply() {
 		return reply() == null || (this.firstRequest != null && this.firstRequest.expectsLateAnswer());
+	}
+
+	/**
+	 * Request the lock from a master that was skipped, if it is no longer suspended.
+	 */
+	void acquireIfResumed(long proposal) {
+		if (this.skipped && !this.master.isSuspended()) {
+			// a release would skip a master whose reply says that it was not asked
+			this.round.replies().set(this.master, null);
+			acquire(proposal);
+		}
 	}
 
 	CompletableFuture<AcquireReply> repair(Duration lease, long token) {

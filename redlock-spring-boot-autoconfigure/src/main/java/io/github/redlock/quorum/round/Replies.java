@@ -55,7 +55,7 @@ public final class Replies {
 		this.replies = new @Nullable AcquireReply[quorum.size()];
 	}
 
-	void set(Master master, AcquireReply reply) {
+	void set(Master master, @Nullable AcquireReply reply) {
 		this.replies[master.index()] = reply;
 	}
 
@@ -261,10 +261,12 @@ public final class Replies {
 	 * @param granted the text for a grant
 	 */
 	public Map<String, String> answers(String granted) {
+		String missing = hasMajorityVoted() ? "no answer needed: the other masters had already decided"
+				: "no answer yet";
 		Map<String, String> answers = new LinkedHashMap<>();
 		for (Master master : this.quorum.masters()) {
-			answers.put(master.name(), (of(master) instanceof Granted) ? granted
-					: Objects.toString(of(master), "no answer needed: the other masters had already decided"));
+			answers.put(master.name(),
+					(of(master) instanceof Granted) ? granted : Objects.toString(of(master), missing));
 		}
 		return answers;
 	}

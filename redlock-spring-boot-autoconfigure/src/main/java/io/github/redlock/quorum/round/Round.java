@@ -132,12 +132,12 @@ public final class Round {
 	 * Record a reply. A late answer or a repair replaces it.
 	 */
 	void replied(Master master, AcquireReply reply) {
-		boolean lateRefusal = this.replies.of(master) instanceof Unknown && reply.isRefusal();
+		AcquireReply earlier = this.replies.of(master);
 		this.replies.set(master, reply);
 		if (this.voting) {
 			assess();
 		}
-		else if (lateRefusal) {
+		else if (reply.isRefusal() && (earlier == null || earlier instanceof Unknown)) {
 			this.onLateRefusal.accept(master);
 		}
 		if (this.replies.missing() == 0) {
@@ -174,7 +174,7 @@ public final class Round {
 
 	// even if the round cannot be won, or a missing quorum could look like a held lock
 	private void awaitQuorum() {
-		if (this.replies.canReachQuorumWith(this.replies.missing())) {
+		if (!this.overdue.isDone() && this.replies.canReachQuorumWith(this.replies.missing())) {
 			return;
 		}
 		int expected = (int) this.claims.stream().filter(Claim::expectsReply).count();
@@ -183,9 +183,19 @@ public final class Round {
 			// no callback reports that a request is lost, so this checks regularly
 			whileVotingAfter(Durations.min(left, this.quorum.nodeTimeout()), this::assess);
 			this.overdue.complete(lostBecause(Verdict.NO_QUORUM));
+			askResumedMasters();
 		}
 		else {
 			decide(this.replies.lossReason());
+		}
+	}
+
+	// the masters that have timed out may have failed
+	private void askResumedMasters() {
+		for (Claim claim : this.claims) {
+			if (this.voting) {
+				claim.acquireIfResumed(this.proposal);
+			}
 		}
 	}
 
@@ -277,7 +287,7 @@ public final class Round {
 
 	/**
 	 * Set the only handler of refusals. Once all masters have answered or timed out, it
-	 * receives those so far, and then those that arrive after their timeout.
+	 * receives those so far, and then those that arrive later.
 	 */
 	public void handleRefusals(Consumer<Master> handler) {
 		this.allReplies.thenRun(() -> {
