@@ -88,7 +88,7 @@
  * takes no part in rounds or renewals until it has caught up.
  * <dt>overdue round
  * <dd>One that has no majority of votes without the masters that have timed out. It waits
- * for their late replies, as long as its caller can.
+ * for their late replies, for at most a third of the validity.
  * <dt>foreign holder
  * <dd>A client that holds a lock without queueing on the masters, such as Redisson.
  * <dt>ticket

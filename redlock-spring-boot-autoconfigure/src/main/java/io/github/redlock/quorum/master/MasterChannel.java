@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MasterChannel {
 
-	/** How many node timeouts a request behind the releases may wait to be sent. */
+	/** How many node timeouts a request of lower priority than a release may wait. */
 	private static final int MAX_WAIT_TIMEOUTS = 10;
 
 	/** Divides the node timeout into the intervals at which timeouts are checked. */
@@ -100,7 +100,7 @@ final class MasterChannel {
 
 	/**
 	 * Send a request once the window allows it. It is dropped if its lease elapses first.
-	 * Behind the releases, it waits for at most {@link #MAX_WAIT_TIMEOUTS} node timeouts.
+	 * Acquisitions and background requests also expire after {@link #MAX_WAIT_TIMEOUTS}.
 	 * @param operation calls the node
 	 * @param callback receives the answer, a {@link TimeoutException}, a
 	 * {@link NotSentException} if the request is never sent, or another failure

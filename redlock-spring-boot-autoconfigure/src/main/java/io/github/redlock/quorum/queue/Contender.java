@@ -83,7 +83,7 @@ public final class Contender {
 
 	private final Set<Runnable> progressListeners = new LinkedHashSet<>();
 
-	/** Whether the masters have reported a release since the last round began. */
+	/** Whether a release was announced, or may have been missed, since the last round. */
 	private boolean mayBeFree;
 
 	public Contender(Caller caller, Quorum quorum, Tickets tickets, Announcements announcements,
@@ -129,6 +129,7 @@ public final class Contender {
 		}
 	}
 
+	// ignores mayBeFree, since a new subscription sets it while the lock is still held
 	private void limiterTimedOut() {
 		LostRound lost = lastLostRound();
 		if (lost != null && (lost.lastsUntilRelease() || !lost.verdict().isContended())) {
@@ -318,8 +319,8 @@ public final class Contender {
 		}
 	}
 
-	// a round without a quorum has left the queues with its release; an abandoned one may
-	// not have reached the masters
+	// a round without a quorum has left the queues of the masters that it could reach; an
+	// abandoned one may have reached none
 	private boolean mayBeQueued() {
 		LostRound lost = lastLostRound();
 		return this.ticket != 0 && (lost == null || lost.verdict() != Verdict.NO_QUORUM);

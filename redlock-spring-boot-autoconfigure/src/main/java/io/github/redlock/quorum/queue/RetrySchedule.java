@@ -102,9 +102,9 @@ final class RetrySchedule {
 	/**
 	 * Schedule the first round after this process has released the lock. Asking at once
 	 * would only delay the waiting processes, so this process joins their queue, and
-	 * waits until it is next. The replies of the masters count as announcements. After a
-	 * recent foreign holder, it also joins the queue, but waits for one node timeout, so
-	 * that the foreign client can acquire the lock.
+	 * awaits its turn. The replies of the masters count as announcements. After a recent
+	 * foreign holder, it also joins the queue, but waits for one node timeout, so that
+	 * the foreign client can acquire the lock.
 	 * @param longest the maximum wait before the round
 	 */
 	void rejoinQueues(LockRequest request, Duration longest) {

@@ -64,9 +64,9 @@
  * <li>A caller that times out behind others reports their <b>shared result</b>, the last
  * lost round. If there is none yet, it briefly waits for one ({@code QueueTimeout}).
  * <li>A caller whose wait time has elapsed gets <b>extra rounds</b> unless a majority
- * names the same holder, or too few masters answer. Their limit suffices to resolve a
- * split vote, and to evict crashed processes. Otherwise, all contenders could fail on a
- * free lock.
+ * names the same holder, or masters fail or answer too late. Their limit suffices to
+ * resolve a split vote, and to evict crashed processes. Otherwise, all contenders could
+ * fail on a free lock.
  * <li>A <b>foreign holder</b>, such as Redisson, ignores the queue. A caller that waits
  * for one listens to the releases of its first 16 keys. Its process then <b>pauses</b>
  * after each batch.

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param verdict the reason
  * @param request what the round has requested
  * @param replies the replies so far
- * @param allReplied completes once every master has replied or timed out
+ * @param allReplied completes once every master has replied, timed out or been skipped
  */
 public record LostRound(Verdict verdict, LockRequest request, Replies replies, CompletableFuture<?> allReplied) {
 

@@ -35,10 +35,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The lock of one owner on all masters. It is requested from all of them at the same
- * time, in one round of Redlock. The round ends as soon as a majority has granted the
- * lock and confirmed its fencing token, or can no longer grant it. If it is won, the lock
- * has fencing tokens to issue, is restored on masters that lack it, and is finally
- * released.
+ * time, in one round of Redlock. The round is won as soon as a majority has granted the
+ * lock and confirmed its fencing token. The lock then has fencing tokens to issue, is
+ * restored on masters that lack it, and is finally released.
  * <p>
  * Once a majority has voted, the round does not wait long for slow masters. Until then,
  * it waits even for those that have timed out. A retry would only queue up behind its own
