@@ -197,6 +197,18 @@ class BrowserTests {
 	}
 
 	@Test
+	void consoleShowsAnEmptyTableWithoutScrollbars() {
+		await(() -> inConsole("quorum").contains("can be acquired"));
+		resize(1300, 900);
+		this.browser.switchTo().frame(0);
+		Object overflow = this.browser.executeScript("""
+				showLocks({found: 0, locks: []});
+				const table = document.querySelector('.scrolls');
+				return {x: table.scrollWidth - table.clientWidth, y: table.scrollHeight - table.clientHeight};""");
+		assertThat(overflow).isEqualTo(Map.of("x", 0L, "y", 0L));
+	}
+
+	@Test
 	void consoleKeepsWorkingIfTheServerRejectsALookUp() {
 		await(() -> inConsole("quorum").contains("can be acquired"));
 		this.browser.switchTo().frame(0);
