@@ -171,8 +171,7 @@ class BrowserTests {
 
 	@Test
 	void consoleDescribesOnlyWhatItKnowsOfALock() {
-		await(() -> inConsole("quorum").contains("can be acquired"));
-		this.browser.switchTo().frame(0);
+		enterReadyConsole();
 		assertThat(this.browser.executeScript("return describeLock({key: 'a', waiting: 0})"))
 			.isEqualTo("a is held by an unknown instance, and never expires. Waiting instances: 0.");
 		String known = "{key: 'a', instance: 'shop', dated: true, token: Date.now() * 1000, remaining: 5000, waiting: 2}";
@@ -182,8 +181,7 @@ class BrowserTests {
 
 	@Test
 	void consoleKeepsSpacesInKeysAndWrapsLongNames() {
-		await(() -> inConsole("quorum").contains("can be acquired"));
-		this.browser.switchTo().frame(0);
+		enterReadyConsole();
 		// one script, so that no refresh replaces the rows
 		Object shown = this.browser.executeScript(
 				"""
@@ -198,9 +196,8 @@ class BrowserTests {
 
 	@Test
 	void consoleShowsAnEmptyTableWithoutScrollbars() {
-		await(() -> inConsole("quorum").contains("can be acquired"));
 		resize(1300, 900);
-		this.browser.switchTo().frame(0);
+		enterReadyConsole();
 		Object overflow = this.browser.executeScript("""
 				showLocks({found: 0, locks: []});
 				const table = document.querySelector('.scrolls');
@@ -210,8 +207,7 @@ class BrowserTests {
 
 	@Test
 	void consoleKeepsWorkingIfTheServerRejectsALookUp() {
-		await(() -> inConsole("quorum").contains("can be acquired"));
-		this.browser.switchTo().frame(0);
+		enterReadyConsole();
 		this.browser.executeScript("find('key').value = 'k'.repeat(10000)");
 		WebElement key = this.browser.findElement(By.id("key"));
 		key.sendKeys("\n");
@@ -234,6 +230,11 @@ class BrowserTests {
 
 	private int sold(String id) {
 		return Integer.parseInt(text(id).replaceAll(" .*", ""));
+	}
+
+	private void enterReadyConsole() {
+		await(() -> inConsole("quorum").contains("can be acquired"));
+		this.browser.switchTo().frame(0);
 	}
 
 	private String inConsole(String id) {
