@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  * too many keys, only urgent requests are sent.
  * <p>
  * The node timeout of a message begins when the master can work on it: when it is sent,
- * or when the message before it is answered in time. Pauses of this process do not count
- * ({@link AwakeClock}), since an answer may already have arrived.
+ * or when the message before it is answered or fails, but not when that times out. Pauses
+ * of this process do not count ({@link AwakeClock}): an answer may already have arrived.
  * <p>
  * The callback of a request runs as a later task of the event loop. After a timeout, it
  * runs a second time if the answer still arrives.
@@ -99,8 +99,9 @@ final class MasterChannel {
 	}
 
 	/**
-	 * Send a request once the window allows it. It is dropped if its lease elapses first.
-	 * Acquisitions and background requests also expire after {@link #MAX_WAIT_TIMEOUTS}.
+	 * Send a request once the window allows it. It expires with its lease; acquisitions
+	 * and background requests do so after {@link #MAX_WAIT_TIMEOUTS} node timeouts at the
+	 * latest. An expired request is dropped only if it is the first of its priority.
 	 * @param operation calls the node
 	 * @param callback receives the answer, a {@link TimeoutException}, a
 	 * {@link NotSentException} if the request is never sent, or another failure

@@ -66,7 +66,9 @@ public final class Contender {
 
 	private final RetrySchedule schedule;
 
-	/** The place in the queues of the masters, or zero before the first request. */
+	/**
+	 * The place in the queues of the masters, or zero until one is taken or inherited.
+	 */
 	private long ticket;
 
 	/** The last round that was due, if it had to wait in the limiter. */

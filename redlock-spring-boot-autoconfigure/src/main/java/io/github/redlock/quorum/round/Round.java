@@ -171,7 +171,8 @@ public final class Round {
 		}
 	}
 
-	// even if the round cannot be won, or a missing quorum could look like a held lock
+	// waits even if the round is lost; otherwise a missing quorum could look like a
+	// holder
 	private void awaitQuorum() {
 		if (!this.overdue.isDone() && this.replies.canReachQuorumWith(this.replies.missing())) {
 			return;
