@@ -104,6 +104,7 @@ public final class QuorumLocks implements AutoCloseable {
 		this.watch = new MasterWatch(quorum);
 		this.inspection = new Inspection(quorum);
 		this.loop.execute(this.watch::begin);
+		this.loop.execute(this.context.announcements()::subscribe);
 	}
 
 	/**

@@ -48,9 +48,6 @@ final class Subscriptions {
 	/** The pause after a failure. */
 	private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-	/** Long enough not to delay the start of the application. */
-	private static final Duration PRECONNECT_DELAY = Duration.ofSeconds(5);
-
 	/** Writing thousands of commands at once would delay the renewals. */
 	private static final int MAX_RESTORED_AT_ONCE = 256;
 
@@ -81,11 +78,7 @@ final class Subscriptions {
 		this.master = master;
 		this.outage = new OutageLogger(Clocks.system(), Level.DEBUG, "it notifies this instance again",
 				"The Redis master " + master.name() + " notifies this instance of free locks again");
-		master.onConnected(() -> {
-			master.execute(this::connectIfNeeded);
-			// so that the first caller who waits is notified without delay
-			schedule(this::connect, PRECONNECT_DELAY);
-		});
+		master.onConnected(() -> master.execute(this::connect));
 	}
 
 	/**
@@ -122,15 +115,9 @@ final class Subscriptions {
 		}
 	}
 
-	private void connectIfNeeded() {
-		if (!this.byChannel.isEmpty()) {
-			connect();
-		}
-	}
-
 	private void connect() {
 		MasterClient client = this.master.client();
-		if (client == null || this.attempted) {
+		if (client == null || this.attempted || this.byChannel.isEmpty()) {
 			return;
 		}
 		this.attempted = true;
@@ -178,7 +165,7 @@ final class Subscriptions {
 	private void reconnectAfter(Duration pause) {
 		schedule(() -> {
 			this.attempted = false;
-			connectIfNeeded();
+			connect();
 		}, pause);
 	}
 

@@ -98,10 +98,9 @@ class MisconfiguredMastersTests {
 	@Test
 	void subscribesAgainOnceTheAddressIsCorrected() throws Exception {
 		try (RedisMasters masters = RedisMasters.start(3); Cable cable = new Cable(masters.get(2))) {
-			masters.forEach((master) -> MasterProbe.of(master).command("HSET", "lock:busy", "another", "1"));
 			String nodes = masters.nodes().replace(masters.get(2).address(), cable.address());
 			try (ConfigurableApplicationContext application = start("redlock.nodes=" + nodes)) {
-				application.getBean(RedLockClient.class).lock("busy").waitFor(Duration.ofMinutes(1)).acquireAsync();
+				lock(application);
 				await().until(() -> hasSubscriber(masters.get(2)));
 				cable.forwardTo(masters.get(0));
 				await().until(() -> !hasSubscriber(masters.get(2)));
@@ -113,17 +112,17 @@ class MisconfiguredMastersTests {
 	}
 
 	@Test
-	void warnsOnceIfSubscriptionsKeepFailing(CapturedOutput output) {
-		try (RedisMasters masters = RedisMasters.start(1);
-				ConfigurableApplicationContext application = start("redlock.nodes=" + masters.nodes())) {
+	void warnsOnceOfADeniedSubscriptionBeforeAnyCallerWaits(CapturedOutput output) {
+		try (RedisMasters masters = RedisMasters.start(1)) {
 			MasterProbe master = MasterProbe.of(masters.get(0));
-			master.command("HSET", "lock:busy", "another", "1");
 			master.command("ACL", "SETUSER", "default", "-subscribe");
-			application.getBean(RedLockClient.class).lock("busy").waitFor(Duration.ofMinutes(1)).acquireAsync();
-			await().until(() -> master.rejectedCalls("subscribe") >= 4);
-			master.command("ACL", "SETUSER", "default", "+subscribe");
-			await().until(() -> hasSubscriber(masters.get(0)));
-			assertThat(output).containsOnlyOnce("does not notify this instance of free locks (");
+			try (ConfigurableApplicationContext application = start("redlock.nodes=" + masters.nodes())) {
+				lock(application);
+				await().until(() -> master.rejectedCalls("subscribe") >= 4);
+				master.command("ACL", "SETUSER", "default", "+subscribe");
+				await().until(() -> hasSubscriber(masters.get(0)));
+				assertThat(output).containsOnlyOnce("does not notify this instance of free locks (");
+			}
 		}
 	}
 

@@ -80,14 +80,14 @@ class SentinelGroupTests {
 	}
 
 	@Test
-	void usesOneConnectionToThePrimaryAndNoneToReplicas() {
+	void usesTwoConnectionsToThePrimaryAndNoneToReplicas() {
 		try (ConfigurableApplicationContext context = start(Duration.ofSeconds(1))) {
 			RedLockClient redLock = context.getBean(RedLockClient.class);
 			this.masters.get(1).kill();
 			try (Lease lease = redLock.lock("served").acquire()) {
 				assertThat(lease.isValid()).isTrue();
 				assertThat(isHeldByGroup("served")).isTrue();
-				assertThat(connections(this.group.server(0))).isEqualTo(1);
+				await().untilAsserted(() -> assertThat(connections(this.group.server(0))).isEqualTo(2));
 				assertThat(connections(this.group.server(1))).isZero();
 				assertThat(connections(this.group.server(2))).isZero();
 			}

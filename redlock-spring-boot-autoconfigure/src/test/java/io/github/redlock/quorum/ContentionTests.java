@@ -89,9 +89,22 @@ class ContentionTests {
 		assertThat(once).failsWithin(Duration.ZERO)
 			.withThrowableOfType(ExecutionException.class)
 			.withCauseInstanceOf(LockBusyException.class)
-			.withMessageContainingAll("3 rounds", "needs further keys");
+			.withMessageContainingAll("2 rounds", "needs further keys");
 		this.world.run(Duration.ofMillis(350));
-		assertThat(this.world.requests()).as("the waiter is not woken").isEqualTo(requests + 3);
+		assertThat(this.world.requests()).as("the waiter is not woken").isEqualTo(requests + 2);
+	}
+
+	@Test
+	void firstWaiterOfAProcessAsksOnceBeforeTheRelease() {
+		Lease holder = holdA();
+		QuorumLocks process = laterProcess();
+		int requests = this.world.requests();
+		CompletableFuture<Lease> waiter = process.acquireAsync(List.of("a"), PATIENT);
+		this.world.run(Duration.ofMillis(100));
+		assertThat(this.world.requests()).isEqualTo(requests + 1);
+		holder.close();
+		this.world.run(Duration.ofMillis(1));
+		assertThat(waiter).isCompleted();
 	}
 
 	@Test

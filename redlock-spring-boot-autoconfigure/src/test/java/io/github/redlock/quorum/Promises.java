@@ -432,18 +432,19 @@ final class Promises {
 				"nobody had the lock for " + free / MILLIS + " ms");
 		require(!isCalm() || free >= -LARGEST_DRIFT, "a lock was granted " + -free / MILLIS + " ms too early");
 		if (this.setting == Setting.DISTANT) {
-			checkHandOver(client, request.process(), free);
+			checkHandOver(client, free);
 		}
 		this.open.put(lease, new Work(client, this.world.now()));
 	}
 
 	/**
 	 * A hand-over takes two round trips: the release and its announcement, then the
-	 * request and its reply. Before its first lease, a process also has to subscribe.
+	 * request and its reply.
 	 */
-	private void checkHandOver(SimulatedClient next, String process, long idle) {
+	private void checkHandOver(SimulatedClient next, long idle) {
 		long longest = this.lastDistance + 3 * next.distance() + 4 * SimulatedNode.MAX_JITTER;
-		require(this.shares.get(process) == 1 || idle <= longest,
+		boolean isFirstLease = (this.lastDistance == 0);
+		require(isFirstLease || idle <= longest,
 				"a hand-over took " + idle / MILLIS + " ms, more than two round trips");
 		this.lastDistance = next.distance();
 	}

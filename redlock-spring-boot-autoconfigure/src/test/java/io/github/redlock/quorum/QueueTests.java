@@ -183,9 +183,10 @@ class QueueTests implements InvocationHandler, Clocks {
 	}
 
 	@Test
-	void singleAttemptLetsABlockedProcessLeaveEvenIfItsSubscriptionCausesAnEarlyRound() {
+	void singleAttemptLetsABlockedProcessLeaveEvenIfAnAnnouncementCausesAnEarlyRound() {
 		this.reservedForBlockedProcess = true;
 		CompletableFuture<Lease> once = singleAttempt(locks(Runnable::run));
+		announce();
 		assertThat(this.calls).filteredOn("acquire"::equals).hasSize(2);
 		this.granting = true;
 		announce();
@@ -296,6 +297,7 @@ class QueueTests implements InvocationHandler, Clocks {
 		String broken = this.lastOwner;
 		assertThat(locks.breakLock("a")).isCompleted();
 		granted.complete(null);
+		this.scheduled.get(this.delays.lastIndexOf(Simulation.SETTINGS.retryMinDelay())).run();
 		assertThat(this.lastOwner).isNotEqualTo(broken);
 		assertThat(lease.join().isValid()).isTrue();
 	}
@@ -577,7 +579,6 @@ class QueueTests implements InvocationHandler, Clocks {
 		assertThat(this.calls).containsExactly("release", "joinQueues");
 		this.released.complete(true);
 		assertThat(second).isCompleted();
-		assertThat(this.calls).as("nobody else waits").doesNotContain("subscribe");
 	}
 
 	@Test
@@ -645,6 +646,7 @@ class QueueTests implements InvocationHandler, Clocks {
 		// no regular checks of the master
 		this.scheduled.clear();
 		this.delays.clear();
+		this.calls.clear();
 		return locks;
 	}
 

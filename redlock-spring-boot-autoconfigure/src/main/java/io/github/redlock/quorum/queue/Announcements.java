@@ -56,8 +56,6 @@ public final class Announcements {
 	/** When a caller last awaited a foreign holder, by subscribed keys, oldest first. */
 	private final Map<List<String>, Long> foreignHolders = new LinkedHashMap<>();
 
-	private boolean subscribed;
-
 	public Announcements(Quorum quorum, String process) {
 		this.quorum = quorum;
 		this.process = process;
@@ -76,17 +74,13 @@ public final class Announcements {
 	}
 
 	/**
-	 * Subscribe on all masters, unless an earlier caller has done that. Until a master
-	 * has confirmed it, any announcement may be missed.
+	 * Subscribe on all masters, once at the start of this process. Until a master has
+	 * confirmed or restored the subscription, its announcements are missed.
 	 */
-	void subscribe() {
-		if (this.subscribed) {
-			return;
-		}
+	public void subscribe() {
 		for (Master master : this.quorum.masters()) {
 			master.subscribe(this.process, () -> mayHaveMissed(master), (key, ahead) -> announced(master, key, ahead));
 		}
-		this.subscribed = true;
 	}
 
 	// a task for each caller, since thousands may be waiting

@@ -131,7 +131,7 @@ public final class Contender {
 		}
 	}
 
-	// ignores mayBeFree, since a new subscription sets it while the lock is still held
+	// ignores mayBeFree, which a restored subscription sets while the lock is still held
 	private void limiterTimedOut() {
 		LostRound lost = lastLostRound();
 		if (lost != null && (lost.lastsUntilRelease() || !lost.verdict().isContended())) {

@@ -126,12 +126,10 @@ final class RetrySchedule {
 		if (ahead == null) {
 			// the master has failed, so it may announce nothing to this process
 			askWithin(this.quorum.nodeTimeout());
-			return;
 		}
-		if (ahead > 0) {
-			this.announcements.subscribe();
+		else {
+			announced(master, ahead);
 		}
-		announced(master, ahead);
 	}
 
 	/**
@@ -148,7 +146,6 @@ final class RetrySchedule {
 	}
 
 	void awaitTurn(Duration longest, List<Master> granted, boolean foreignHolder) {
-		this.announcements.subscribe();
 		if (foreignHolder && this.foreignReleases == Timer.Cancellable.NONE) {
 			this.foreignReleases = this.announcements.subscribeToReleases(this.keys, this::markReady);
 		}

@@ -32,7 +32,7 @@
  * processes in the queue, with their position. Each process has one channel for this
  * ({@link io.github.redlock.quorum.queue.Announcements}).
  * <li>{@code RetrySchedule} begins the next round once a majority is <b>ready</b>: each
- * has announced that this process is next, or has granted the last round. A new
+ * has announced that this process is next, or has granted the last round. A restored
  * subscription counts, too, since an announcement may have been missed.
  * <li>Otherwise, the process asks when the lease expires ({@code RetryPolicy}), and after
  * a second at the latest. If only a minority is ready, or others are ahead, an

@@ -39,6 +39,7 @@ import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -73,6 +74,11 @@ class WaitingBetweenRoundsTests implements Clocks {
 	private int announced;
 
 	private long nanos;
+
+	@BeforeEach
+	void subscribe() {
+		this.announcements.subscribe();
+	}
 
 	@Test
 	void asksWhenAMajorityAnnouncesThatThisProcessIsNext() {
@@ -253,28 +259,20 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	@Test
-	void asksOnceMoreAfterSubscribing() {
-		waiting();
+	void asksOnceMoreAfterItsSubscriptionsAreRestored() {
+		refused();
 		assertThat(this.asked).isZero();
-		subscribeAll();
+		IntStream.range(0, this.nodes.size()).forEach(this::confirmSubscription);
 		assertThat(this.asked).isOne();
 	}
 
 	@Test
-	void asksOnceMoreAfterSubscribingEvenIfAMasterHangs() {
-		waiting();
-		subscribe(0);
+	void asksOnceMoreAfterAMajorityHasRestoredItsSubscriptions() {
+		refused();
+		confirmSubscription(0);
 		assertThat(this.asked).isZero();
-		subscribe(2);
+		confirmSubscription(2);
 		assertThat(this.asked).isOne();
-	}
-
-	@Test
-	void laterCallersNeitherSubscribeNorAskOnceMore() {
-		refused().end();
-		waiting();
-		assertThat(this.asked).isZero();
-		assertThat(this.nodes).allSatisfy((node) -> assertThat(node.listeners).hasSize(1));
 	}
 
 	@Test
@@ -299,8 +297,8 @@ class WaitingBetweenRoundsTests implements Clocks {
 	@Test
 	void aNewSubscriptionNotifiesACallerOnceForAllOfItsKeys() {
 		withManyKeys().awaitTurn(LONG, List.of(), false);
-		subscribe(0);
-		subscribe(1);
+		confirmSubscription(0);
+		confirmSubscription(1);
 		assertThat(this.announced).isOne();
 	}
 
@@ -422,24 +420,10 @@ class WaitingBetweenRoundsTests implements Clocks {
 		return new RetrySchedule(this.quorum, this.announcements, keys, () -> this.asked++, () -> this.announced++);
 	}
 
-	private RetrySchedule waiting() {
+	private RetrySchedule refused() {
 		RetrySchedule waiting = begun();
 		waiting.roundBegins();
 		waiting.awaitTurn(LONG, List.of(), false);
-		return waiting;
-	}
-
-	/**
-	 * Create an acquisition that was refused and has subscribed.
-	 * @return its schedule
-	 */
-	private RetrySchedule refused() {
-		RetrySchedule waiting = waiting();
-		subscribeAll();
-		beginRound(waiting);
-		waiting.roundBegins();
-		waiting.awaitTurn(LONG, List.of(), false);
-		this.asked = 0;
 		return waiting;
 	}
 
@@ -454,11 +438,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 		return schedule;
 	}
 
-	private void subscribeAll() {
-		IntStream.range(0, this.nodes.size()).forEach(this::subscribe);
-	}
-
-	private void subscribe(int index) {
+	private void confirmSubscription(int index) {
 		this.nodes.get(index).subscribed.forEach(Runnable::run);
 	}
 
