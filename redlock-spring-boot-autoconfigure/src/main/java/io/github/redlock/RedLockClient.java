@@ -214,7 +214,8 @@ public interface RedLockClient {
 
 		/**
 		 * Acquire the lock without blocking a thread while waiting for it. Cancelling the
-		 * future cancels the acquisition, and leaves nothing on the masters.
+		 * future cancels the acquisition. A lock that has just been granted is released
+		 * in the background, so it may be busy for a moment.
 		 * @return a future with the lease, or with an exception of {@link #acquire()}
 		 */
 		CompletableFuture<Lease> acquireAsync();

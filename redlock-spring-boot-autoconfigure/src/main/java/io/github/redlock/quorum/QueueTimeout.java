@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.github.redlock.quorum.queue.Contender;
@@ -97,12 +98,16 @@ final class QueueTimeout {
 			return;
 		}
 		addCurrentPredecessors();
+		LostRound finalResult = bestResult(this::hasFinalResult);
 		List<Acquisition> pending = this.predecessors.stream().filter(QueueTimeout::isPending).toList();
-		if (mayWait && !pending.isEmpty() && !hasFinalReason()) {
+		if (finalResult != null) {
+			this.caller.giveUp(finalResult);
+		}
+		else if (mayWait && !pending.isEmpty()) {
 			pending.forEach(this::awaitProgress);
 		}
 		else {
-			giveUp();
+			giveUpWithoutFinalResult();
 		}
 	}
 
@@ -120,16 +125,20 @@ final class QueueTimeout {
 	 * to find out who holds the lock.
 	 */
 	private static boolean isPending(Acquisition predecessor) {
-		return !predecessor.isDoneWaiting()
-				&& (!predecessor.hasTimeLeft() || !predecessor.contender().hasResolvedResult());
+		LostRound result = predecessor.contender().sharedResult();
+		boolean resolved = result != null && result.holderResolved().isDone();
+		return !predecessor.isDoneWaiting() && (!predecessor.hasTimeLeft() || !resolved);
 	}
 
-	// a pending predecessor may still find the holder, or that the lock is free
-	private boolean hasFinalReason() {
-		LostRound reason = bestReason(this.predecessors.stream());
-		boolean namesHolder = reason != null && reason.holder() != null;
-		return namesHolder
-				|| bestReason(this.predecessors.stream().filter((predecessor) -> !isPending(predecessor))) != null;
+	/**
+	 * Return whether the result of a predecessor is as good as a round of this caller. A
+	 * round that began before the call may have missed a release. Unless it names the
+	 * holder, a pending predecessor may still find the lock free.
+	 */
+	private boolean hasFinalResult(Acquisition predecessor) {
+		LostRound result = predecessor.contender().sharedResult();
+		return result != null && result.startNanos() - this.caller.startNanos() >= 0
+				&& (result.holder() != null || !isPending(predecessor));
 	}
 
 	private void awaitProgress(Acquisition predecessor) {
@@ -148,10 +157,10 @@ final class QueueTimeout {
 		}
 	}
 
-	private void giveUp() {
-		LostRound reason = bestReason(this.predecessors.stream());
-		if (reason != null) {
-			this.caller.giveUp(reason);
+	private void giveUpWithoutFinalResult() {
+		LostRound result = bestResult((predecessor) -> true);
+		if (result != null) {
+			this.caller.giveUp(result);
 		}
 		else if (this.predecessors.stream()
 			.anyMatch((predecessor) -> predecessor.contender().isFirstRoundInLimiter())) {
@@ -162,8 +171,9 @@ final class QueueTimeout {
 		}
 	}
 
-	private @Nullable LostRound bestReason(Stream<Acquisition> among) {
-		return Contender.sharedResultOf(among.map(Acquisition::contender), this.caller.keys());
+	private @Nullable LostRound bestResult(Predicate<Acquisition> among) {
+		Stream<Contender> contenders = this.predecessors.stream().filter(among).map(Acquisition::contender);
+		return Contender.sharedResultOf(contenders, this.caller.keys());
 	}
 
 }

@@ -19,10 +19,12 @@ package io.github.redlock.quorum;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.github.redlock.Lease;
 import io.github.redlock.LockBusyException;
@@ -73,7 +75,8 @@ class QueuedCallerTests {
 	void reportsAKnownHolderWithoutAwaitingTheLastRoundOfTheCallerAhead() {
 		acquireElsewhere("a");
 		this.world.slowDownMaster(Duration.ofMillis(20));
-		Duration wait = Duration.ofMillis(300);
+		// longer than the interval of the polls
+		Duration wait = Duration.ofMillis(1300);
 		CompletableFuture<Lease> ahead = acquire("a", PATIENT.withWaitFor(wait));
 		this.world.run(Duration.ofMillis(1));
 		CompletableFuture<Lease> behind = acquire("a", PATIENT.withWaitFor(wait));
@@ -263,6 +266,57 @@ class QueuedCallerTests {
 		CompletableFuture<Lease> late = acquire("a", ONCE);
 		this.world.run(CALL_TIMEOUT);
 		assertThat(late).isCompleted();
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 2 })
+	void acquiresAKeyThatWasReleasedBeforeItArrivedButAfterTheRoundAhead(int callersBetween) {
+		Lease held = acquireElsewhere("a").join();
+		acquireElsewhere("b");
+		CompletableFuture<Lease> former = acquire("a", ONCE);
+		IntStream.range(0, callersBetween).forEach((caller) -> acquire("a b", ONCE));
+		this.world.run(ROUND_TRIP.dividedBy(2));
+		held.closeAsync();
+		CompletableFuture<Lease> late = acquire("a", ONCE);
+		this.world.run(CALL_TIMEOUT);
+		assertThatFailure(former).withMessageContaining("is held elsewhere");
+		assertThat(late).isCompleted();
+	}
+
+	@RepeatedTest(200)
+	void attemptFailsOnlyIfSomebodyHoldsOneOfItsKeysDuringOrAfterTheCall(RepetitionInfo repetition) {
+		SplittableRandom random = new SplittableRandom(repetition.getCurrentRepetition());
+		List<Lease> others = new ArrayList<>(
+				Stream.of("0", "1", "2").map((key) -> acquireElsewhere(key).join()).toList());
+		List<List<String>> requestedWhileFree = new ArrayList<>();
+		List<CompletableFuture<Lease>> attempts = new ArrayList<>();
+		for (int caller = 0; caller < 10; caller++) {
+			if (others.size() > 1 && random.nextInt(3) == 0) {
+				others.remove(random.nextInt(others.size())).closeAsync();
+			}
+			List<String> keys = random.ints(2, 0, 4).distinct().mapToObj(String::valueOf).toList();
+			attempts.add(this.process.acquireAsync(keys, ONCE));
+			if (others.stream().allMatch((lease) -> Collections.disjoint(lease.keys(), keys))) {
+				requestedWhileFree.add(keys);
+			}
+			this.world.run(Duration.ofNanos(random.nextLong(1, ROUND_TRIP.toNanos())));
+		}
+		this.world.run(CALL_TIMEOUT.multipliedBy(2));
+		List<String> acquired = this.process.held().stream().flatMap((lock) -> lock.keys().stream()).toList();
+		assertThat(attempts).allMatch(CompletableFuture::isDone);
+		requestedWhileFree.forEach((keys) -> assertThat(acquired).containsAnyElementsOf(keys));
+	}
+
+	@Test
+	void attemptsThatArriveDuringARoundShareTheNextOne() {
+		acquireElsewhere("a");
+		int before = this.world.requests();
+		acquire("a", ONCE);
+		this.world.run(ROUND_TRIP.dividedBy(2));
+		List<CompletableFuture<Lease>> attempts = Stream.generate(() -> acquire("a", ONCE)).limit(1000).toList();
+		this.world.run(ROUND_TRIP.multipliedBy(3));
+		assertThat(attempts).allMatch(CompletableFuture::isCompletedExceptionally);
+		assertThat(this.world.requests() - before).isLessThan(10);
 	}
 
 	@Test

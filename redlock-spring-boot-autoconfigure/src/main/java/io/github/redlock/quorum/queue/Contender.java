@@ -256,10 +256,10 @@ public final class Contender {
 	}
 
 	/**
-	 * Return whether there is a result to share that needs no further replies.
+	 * Return the latest lost or overdue round, unless the lock was acquired since.
 	 */
-	public boolean hasResolvedResult() {
-		return this.sharedResult != null && this.sharedResult.holderResolved().isDone();
+	public @Nullable LostRound sharedResult() {
+		return this.sharedResult;
 	}
 
 	/**

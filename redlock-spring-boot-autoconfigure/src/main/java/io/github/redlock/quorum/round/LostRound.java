@@ -33,10 +33,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param verdict the reason
  * @param request what the round has requested
+ * @param startNanos when it began, by the monotonic clock
  * @param replies the replies so far
  * @param allReplied completes once every master has replied, timed out or been skipped
  */
-public record LostRound(Verdict verdict, LockRequest request, Replies replies, CompletableFuture<?> allReplied) {
+public record LostRound(Verdict verdict, LockRequest request, long startNanos, Replies replies,
+		CompletableFuture<?> allReplied) {
 
 	/**
 	 * Return whether the reason also applies to another request. A missing quorum affects

@@ -337,7 +337,7 @@ public final class Round {
 	}
 
 	private LostRound lostBecause(Verdict reason) {
-		return new LostRound(reason, this.request, this.replies, this.allReplies);
+		return new LostRound(reason, this.request, this.start.nanos(), this.replies, this.allReplies);
 	}
 
 	public Replies replies() {
