@@ -110,7 +110,7 @@ final class Acquisition implements Contender.Caller {
 
 	void begin() {
 		if (!this.doneWaiting) {
-			runOrFail(this::enterQueues);
+			runOrFail(this::enterLocalQueues);
 		}
 	}
 
@@ -132,17 +132,17 @@ final class Acquisition implements Contender.Caller {
 		}
 	}
 
-	private void enterQueues() {
+	private void enterLocalQueues() {
 		this.context.callers().enter(this);
 		if (this.context.callers().isFirstForAllKeys(this)) {
 			this.contender.begin();
 		}
 		else if (this.options.waitFor().isZero()) {
-			this.queueTimeout.expire();
+			this.queueTimeout.beginGracePeriod();
 		}
 		else {
 			this.queuedLocally = true;
-			this.queueTimeout.expireAfter(timeLeft());
+			this.queueTimeout.beginGracePeriodAfter(timeLeft());
 		}
 	}
 

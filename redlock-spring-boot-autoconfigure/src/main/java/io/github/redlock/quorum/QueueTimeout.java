@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * or an overload.
  * <p>
  * A predecessor may have no result yet, or may be about to leave. The caller then stays
- * queued, for at most one call timeout. If it becomes the first meanwhile, it asks the
- * masters itself. Confined to the event loop.
+ * queued for a <i>grace period</i> of at most one call timeout. If it becomes the first
+ * meanwhile, it asks the masters itself. Confined to the event loop.
  */
 final class QueueTimeout {
 
@@ -50,7 +50,7 @@ final class QueueTimeout {
 
 	private final Runnable progressListener = this::checkLater;
 
-	/** Ends the wait time, and then the wait for the predecessors. */
+	/** Ends the wait time, and then the grace period. */
 	private Timer.Cancellable timer = Timer.Cancellable.NONE;
 
 	private boolean checkSubmitted;
@@ -62,11 +62,11 @@ final class QueueTimeout {
 		this.context = context;
 	}
 
-	void expireAfter(Duration delay) {
-		schedule(this::expire, delay);
+	void beginGracePeriodAfter(Duration delay) {
+		schedule(this::beginGracePeriod, delay);
 	}
 
-	void expire() {
+	void beginGracePeriod() {
 		check(true);
 		if (!this.stopped) {
 			schedule(() -> check(false), this.context.quorum().callTimeout());
@@ -89,7 +89,7 @@ final class QueueTimeout {
 		this.timer = this.context.quorum().loop().scheduleForCaller(() -> this.caller.runOrFail(step), delay);
 	}
 
-	private void check(boolean mayWait) {
+	private void check(boolean inGracePeriod) {
 		if (this.stopped) {
 			return;
 		}
@@ -98,16 +98,16 @@ final class QueueTimeout {
 			return;
 		}
 		addCurrentPredecessors();
-		LostRound finalResult = bestResult(this::hasFinalResult);
+		LostRound conclusive = bestResult(this::hasConclusiveResult);
 		List<Acquisition> pending = this.predecessors.stream().filter(QueueTimeout::isPending).toList();
-		if (finalResult != null) {
-			this.caller.giveUp(finalResult);
+		if (conclusive != null) {
+			this.caller.giveUp(conclusive);
 		}
-		else if (mayWait && !pending.isEmpty()) {
+		else if (inGracePeriod && !pending.isEmpty()) {
 			pending.forEach(this::awaitProgress);
 		}
 		else {
-			giveUpWithoutFinalResult();
+			giveUpWithBestGuess();
 		}
 	}
 
@@ -131,14 +131,19 @@ final class QueueTimeout {
 	}
 
 	/**
-	 * Return whether the result of a predecessor is as good as a round of this caller. A
-	 * round that began before the call may have missed a release. Unless it names the
-	 * holder, a pending predecessor may still find the lock free.
+	 * Return whether a predecessor has a result that no further waiting can improve.
 	 */
-	private boolean hasFinalResult(Acquisition predecessor) {
+	private boolean hasConclusiveResult(Acquisition predecessor) {
 		LostRound result = predecessor.contender().sharedResult();
-		return result != null && result.startNanos() - this.caller.startNanos() >= 0
-				&& (result.holder() != null || !isPending(predecessor));
+		if (result == null || mayHaveMissedARelease(result)) {
+			return false;
+		}
+		// otherwise, a pending predecessor may still find the lock free
+		return result.holder() != null || !isPending(predecessor);
+	}
+
+	private boolean mayHaveMissedARelease(LostRound result) {
+		return result.startNanos() - this.caller.startNanos() < 0;
 	}
 
 	private void awaitProgress(Acquisition predecessor) {
@@ -157,7 +162,7 @@ final class QueueTimeout {
 		}
 	}
 
-	private void giveUpWithoutFinalResult() {
+	private void giveUpWithBestGuess() {
 		LostRound result = bestResult((predecessor) -> true);
 		if (result != null) {
 			this.caller.giveUp(result);

@@ -177,7 +177,8 @@ final class RetrySchedule {
 	}
 
 	/**
-	 * Limit the current or the next wait for a turn. A pause is not shortened.
+	 * Limit the current or the next wait for a turn. With a limit of zero, the current
+	 * one ends within this call. A pause is not shortened.
 	 */
 	void askWithin(Duration limit) {
 		if (limit.compareTo(untilDeadline()) <= 0) {

@@ -62,7 +62,7 @@
  * <li>A caller that gives up <b>leaves</b> the queues, or passes its place on to the next
  * caller for the same single key.
  * <li>A caller that times out behind others reports their <b>shared result</b>, the last
- * lost round. If there is none yet, or it may be outdated, it briefly waits for the next
+ * lost round. If there is none yet, or they are about to leave, it waits briefly
  * ({@code QueueTimeout}).
  * <li>A caller whose wait time has elapsed gets <b>extra rounds</b> unless a majority
  * names the same holder, or masters fail or answer too late. Their limit suffices to

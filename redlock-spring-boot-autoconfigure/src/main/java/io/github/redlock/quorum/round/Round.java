@@ -174,9 +174,14 @@ public final class Round {
 	// waits even if the round is lost; otherwise a missing quorum could look like a
 	// holder
 	private void awaitQuorum() {
-		if (!this.overdue.isDone() && this.replies.canReachQuorumWith(this.replies.missing())) {
-			return;
+		// a missing reply needs no timer: it arrives, or its request times out
+		boolean onTime = !this.overdue.isDone() && this.replies.canReachQuorumWith(this.replies.missing());
+		if (!onTime) {
+			awaitLateRepliesOrLose();
 		}
+	}
+
+	private void awaitLateRepliesOrLose() {
 		int expected = (int) this.claims.stream().filter(Claim::expectsReply).count();
 		Duration left = this.replies.canReachQuorumWith(expected) ? this.lateTimeout.minus(age()) : Duration.ZERO;
 		if (left.compareTo(Duration.ZERO) > 0) {
