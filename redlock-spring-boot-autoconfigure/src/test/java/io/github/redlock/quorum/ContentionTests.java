@@ -308,6 +308,32 @@ class ContentionTests {
 		assertThat(waiter).succeedsWithin(Duration.ZERO);
 	}
 
+	// the free master is reserved for the first one, but that cannot make a majority
+	@ParameterizedTest
+	@ValueSource(ints = { 2, 3, 8 })
+	void waitersDoNotWakeEachOtherIfASlowMasterConfirmsTheHolder(int waiters) {
+		processThatLearnsLateWhoHoldsA().acquireAsync(List.of("a"), PATIENT);
+		IntStream.range(1, waiters).forEach((waiter) -> laterProcess().acquireAsync(List.of("a"), PATIENT));
+		this.world.run(Duration.ofSeconds(1));
+		int before = this.world.requests();
+		this.world.run(Duration.ofSeconds(10));
+		assertThat((this.world.requests() - before) / 3).as("rounds").isLessThanOrEqualTo(10 * (waiters + 2));
+	}
+
+	@Test
+	void waiterPassesACrashedProcessOnceASlowMasterShowsThatItsGrantIsAnOrphan() {
+		this.world.addFastMasters();
+		Lease holder = holdA();
+		this.world.queueCrashedProcessEverywhere("a", Duration.ofMillis(100));
+		holder.close();
+		this.world.orphanLock("a");
+		QuorumLocks process = laterProcess();
+		delayMaster(Duration.ofMillis(15));
+		CompletableFuture<Lease> waiter = process.acquireAsync(List.of("a"), PATIENT);
+		this.world.run(Duration.ofMillis(200));
+		assertThat(waiter).isCompleted();
+	}
+
 	// only one master announces the release to it, so it waits for a node timeout
 	@ParameterizedTest
 	@ValueSource(ints = { 1, 2, 3, 5, 10 })

@@ -271,9 +271,19 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	}
 
 	void queueCrashedProcess(String key, Duration reservation) {
+		this.table.acquire(requestOfCrashedProcess(key, reservation), 0);
+	}
+
+	void queueCrashedProcessEverywhere(String key, Duration reservation) {
+		LockRequest request = requestOfCrashedProcess(key, reservation);
+		this.table.acquire(request, 0);
+		this.fastTables.forEach((fast) -> fast.acquire(request, 0));
+	}
+
+	private LockRequest requestOfCrashedProcess(String key, Duration reservation) {
 		run(Duration.ofMillis(1));
 		String owner = LockRequest.processName(this.random.nextInt(), reservation);
-		this.table.acquire(new LockRequest(List.of(key), owner, LEASE).withTicket(wallMicros()), 0);
+		return new LockRequest(List.of(key), owner, LEASE).withTicket(wallMicros());
 	}
 
 	/**

@@ -224,12 +224,21 @@ public final class Contender {
 			this.caller.giveUp(lost);
 		}
 		else if (lost.verdict().isContended()) {
-			Replies replies = lost.replies();
-			this.schedule.awaitTurn(delay, replies.masters(Granted.class::isInstance), replies.hasForeignHolder());
+			awaitTurn(lost, delay);
 		}
 		else {
 			this.schedule.pauseFor(delay);
 		}
+	}
+
+	private void awaitTurn(LostRound lost, Duration longest) {
+		Replies replies = lost.replies();
+		if (lost.verdict() != Verdict.SPLIT) {
+			// not earlier: beside a missing reply, a single free master seems to suffice
+			Runnable askWhenFree = () -> this.schedule.askWithin(replies.majorityFreeAfter());
+			lost.holderResolved().thenRun(() -> this.caller.runOrFail(askWhenFree));
+		}
+		this.schedule.awaitTurn(longest, replies.masters(Granted.class::isInstance), replies.hasForeignHolder());
 	}
 
 	private void share(LostRound lost) {

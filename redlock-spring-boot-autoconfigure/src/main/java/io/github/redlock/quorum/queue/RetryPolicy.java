@@ -83,11 +83,12 @@ final class RetryPolicy {
 		if (!lost.verdict().isContended()) {
 			return backOff();
 		}
-		if (this.splits == 1) {
-			// the other contenders release their grants soon
-			return this.quorum.settings().retryMinDelay();
+		if (lost.verdict() != Verdict.SPLIT) {
+			// replies and announcements shorten this wait
+			return RetrySchedule.POLL_INTERVAL;
 		}
-		return lost.replies().majorityFreeAfter();
+		// after a first split vote, the other contenders release their grants soon
+		return (this.splits == 1) ? this.quorum.settings().retryMinDelay() : lost.replies().majorityFreeAfter();
 	}
 
 	private Duration backOff() {

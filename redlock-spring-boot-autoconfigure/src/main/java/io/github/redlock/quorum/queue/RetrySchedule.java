@@ -48,7 +48,7 @@ final class RetrySchedule {
 	 * The longest wait, since announcements can be lost. The masters rely on it: they
 	 * reserve keys for a blocked process only a little longer.
 	 */
-	private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+	static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
 	private final Quorum quorum;
 

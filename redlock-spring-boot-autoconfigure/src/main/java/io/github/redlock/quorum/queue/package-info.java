@@ -34,11 +34,11 @@
  * <li>{@code RetrySchedule} begins the next round once a majority is <b>ready</b>: each
  * has announced that this process is next, or has granted the last round. A restored
  * subscription counts, too, since an announcement may have been missed.
- * <li>Otherwise, the process asks when the lease expires ({@code RetryPolicy}), and after
- * a second at the latest. If only a minority is ready, or others are ahead, an
- * announcement limits the wait to one node timeout, plus one for each process ahead. A
- * round that follows a refusal by a holder, with no announcement since, is a <b>poll</b>:
- * under load, it waits behind other rounds.
+ * <li>Otherwise, the process asks when the lease expires, and after a second at the
+ * latest. If only a minority is ready, or others are ahead, an announcement limits the
+ * wait to one node timeout, plus one for each process ahead. A round that follows a
+ * refusal by a holder, with no announcement since, is a <b>poll</b>: under load, it waits
+ * behind other rounds.
  * <li>If another process asks for the free lock, it is <b>reserved</b> for the first one,
  * which may have crashed. The master summons it with another announcement. If the
  * reservation expires, that one is <b>evicted</b> from the queue until it asks again.
