@@ -157,9 +157,9 @@ class SentinelGroupTests {
 				ConfigurableApplicationContext second = start(Duration.ZERO);
 				Lease lease = first.getBean(RedLockClient.class).lock("held").acquire()) {
 			second.getBean(RedLockClient.class).lock("held").waitFor(LONG.multipliedBy(3)).acquireAsync();
-			await().until(() -> MasterProbe.of(this.group.primary()).subscribedProcesses() == 1);
+			await().until(() -> MasterProbe.of(this.group.primary()).subscribedProcesses() == 2);
 			this.group.failOver();
-			await().atMost(LONG).until(() -> MasterProbe.of(this.group.primary()).subscribedProcesses() == 1);
+			await().atMost(LONG).until(() -> MasterProbe.of(this.group.primary()).subscribedProcesses() == 2);
 		}
 	}
 
