@@ -46,7 +46,7 @@ class SlowMasterTests {
 
 	private static final int WARM_UPS = 30;
 
-	private static final int MEASUREMENTS = 12;
+	private static final int MEASUREMENTS = 36;
 
 	private final RedisMasters masters;
 
