@@ -99,11 +99,12 @@ final class QueueTimeout {
 		}
 		addCurrentPredecessors();
 		LostRound conclusive = bestResult(this::hasConclusiveResult);
-		List<Acquisition> pending = this.predecessors.stream().filter(QueueTimeout::isPending).toList();
 		if (conclusive != null) {
 			this.caller.giveUp(conclusive);
+			return;
 		}
-		else if (inGracePeriod && !pending.isEmpty()) {
+		List<Acquisition> pending = this.predecessors.stream().filter(QueueTimeout::isPending).toList();
+		if (inGracePeriod && !pending.isEmpty()) {
 			pending.forEach(this::awaitProgress);
 		}
 		else {
