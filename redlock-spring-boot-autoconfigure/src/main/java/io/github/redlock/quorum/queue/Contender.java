@@ -234,7 +234,9 @@ public final class Contender {
 	private void awaitTurn(LostRound lost, Duration longest) {
 		Replies replies = lost.replies();
 		if (lost.verdict() != Verdict.SPLIT) {
-			// not earlier: beside a missing reply, a single free master seems to suffice
+			// The estimate counts missing replies as free, so it awaits them or their
+			// timeouts. If the next round has begun by then, it can only cause an early
+			// one.
 			Runnable askWhenFree = () -> this.schedule.askWithin(replies.majorityFreeAfter());
 			lost.holderResolved().thenRun(() -> this.caller.runOrFail(askWhenFree));
 		}
