@@ -73,6 +73,7 @@ final class InstanceName {
 	}
 
 	private static String checked(String name) {
+		InvalidRedLockPropertyException.requireResolved("redlock.instance-name", name);
 		// masters store a number if there is no name
 		boolean named = !name.isBlank() && !name.chars().allMatch(Character::isDigit);
 		if (!named || bytes(name) > MAX_BYTES || !name.equals(KeyRules.printable(name))) {

@@ -18,6 +18,7 @@ package io.github.redlock.autoconfigure;
 
 import java.time.Duration;
 
+import io.github.redlock.KeyRules;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.convert.DurationStyle;
@@ -36,6 +37,18 @@ class InvalidRedLockPropertyException extends RuntimeException {
 				(value != null) ? "has the value '" + text(value) + "'" : "is not set", reason));
 		this.property = property;
 		this.action = action;
+	}
+
+	/**
+	 * Reject a value with a placeholder, which Spring Boot keeps as text if it cannot
+	 * resolve it.
+	 */
+	static void requireResolved(String property, String value) {
+		if (value.contains("${")) {
+			throw new InvalidRedLockPropertyException(property, KeyRules.printable(value),
+					"It contains a placeholder that cannot be resolved",
+					"Define the property or the environment variable that the placeholder names.");
+		}
 	}
 
 	String getAction() {

@@ -171,6 +171,8 @@ class ValidatedProperties {
 	}
 
 	private static String keyPrefix(String prefix) {
+		// an instance that lacks the variable would not exclude the others
+		InvalidRedLockPropertyException.requireResolved("redlock.key-prefix", prefix);
 		if (!StringUtils.hasText(prefix) || prefix.startsWith(RESERVED_PREFIX) || RESERVED_PREFIX.startsWith(prefix)) {
 			throw new InvalidRedLockPropertyException("redlock.key-prefix", prefix,
 					"It is " + (StringUtils.hasText(prefix) ? "reserved for the library's own keys" : "empty"),
