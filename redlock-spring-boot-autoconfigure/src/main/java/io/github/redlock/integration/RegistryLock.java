@@ -99,6 +99,7 @@ public class RegistryLock implements Lock {
 
 	@Override
 	public void lockInterruptibly() throws InterruptedException {
+		throwIfInterrupted();
 		lockInterruptibly(this.registry.expireAfter());
 	}
 
@@ -151,17 +152,25 @@ public class RegistryLock implements Lock {
 
 	@Override
 	public boolean tryLock() {
+		// a holder keeps its interrupt, which may report the loss of the lock
+		boolean interrupted = hold() == null && Thread.interrupted();
 		try {
-			return tryLock(0, TimeUnit.NANOSECONDS);
+			return tryLockFor(Duration.ZERO, this.registry.expireAfter());
 		}
 		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
+			interrupted = true;
 			return false;
+		}
+		finally {
+			if (interrupted) {
+				Thread.currentThread().interrupt();
+			}
 		}
 	}
 
 	@Override
 	public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+		throwIfInterrupted();
 		return tryLockFor(Duration.ofNanos(unit.toNanos(time)), this.registry.expireAfter());
 	}
 
@@ -171,12 +180,21 @@ public class RegistryLock implements Lock {
 	 * @param ttl how long the lock is held unless it is renewed
 	 * @return {@code false} if the lock is still held elsewhere, or if this thread held
 	 * it and has lost it
-	 * @throws InterruptedException if the thread is interrupted while it waits, or has
-	 * lost the lock and not yet cleared its interrupt flag
+	 * @throws InterruptedException if the thread is interrupted before or while it waits,
+	 * as it is when it loses the lock
 	 * @throws IllegalArgumentException if {@code ttl} is less than 3 ms
 	 */
 	public boolean tryLock(Duration waitTime, Duration ttl) throws InterruptedException {
+		throwIfInterrupted();
 		return tryLockFor(waitTime, this.registry.effectiveTtl(ttl));
+	}
+
+	private void throwIfInterrupted() throws InterruptedException {
+		if (Thread.interrupted()) {
+			Hold hold = hold();
+			throw (hold != null && hold.lease().isLost()) ? new InterruptedException(lostWhileHeld())
+					: new InterruptedException();
+		}
 	}
 
 	private boolean tryLockFor(Duration waitTime, @Nullable Duration ttl) throws InterruptedException {

@@ -287,6 +287,28 @@ class RedLockRegistryTests {
 	}
 
 	@Test
+	void interruptedThreadCannotReenterInterruptibly() {
+		Lock lock = this.registry.obtain("7");
+		lock.lock();
+		Thread.currentThread().interrupt();
+		assertThatExceptionOfType(InterruptedException.class).isThrownBy(lock::lockInterruptibly);
+		Thread.currentThread().interrupt();
+		assertThatExceptionOfType(InterruptedException.class).isThrownBy(() -> lock.tryLock(1, TimeUnit.SECONDS));
+		lock.unlock();
+		assertThat(this.registry.holds()).isEmpty();
+	}
+
+	@Test
+	void singleAttemptOfAnInterruptedThreadAcquiresAFreeLock() {
+		Lock lock = this.registry.obtain("7");
+		Thread.currentThread().interrupt();
+		boolean acquired = lock.tryLock();
+		assertThat(Thread.interrupted()).isTrue();
+		assertThat(acquired).isTrue();
+		lock.unlock();
+	}
+
+	@Test
 	void stopsWaitingAtTheShutdown() {
 		holdOnTheMasters();
 		Future<?> waiter = waitWithoutLimit();
