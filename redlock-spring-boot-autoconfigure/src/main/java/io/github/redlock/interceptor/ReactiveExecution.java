@@ -24,6 +24,7 @@ import io.github.redlock.Lease;
 import io.github.redlock.LeaseScope;
 import io.github.redlock.RedLockException;
 import io.github.redlock.support.Futures;
+import io.github.redlock.support.SkippableTask;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.reactivestreams.Subscription;
@@ -318,11 +319,11 @@ final class ReactiveExecution implements Execution {
 		private void acquire(MonoSink<Hold> sink) {
 			CompletableFuture<@Nullable Void> task;
 			try (LeaseScope scope = LeaseScope.resume(this.callerScope)) {
-				task = this.invocation.lock().callAsync((lease) -> {
+				task = this.invocation.lock().callAsync(new SkippableTask<>((lease) -> {
 					this.context = Context.of(Lease.class, lease).putNonNull(LeaseScope.class, LeaseScope.current());
 					sink.success(this);
 					return this.workEnded;
-				});
+				}, this.invocation::isStarted));
 			}
 			// also cancels workEnded, and so releases a lock that the sink has dropped
 			sink.onCancel(() -> task.cancel(true));

@@ -28,6 +28,7 @@ import io.github.redlock.Lease;
 import io.github.redlock.LeaseLostException;
 import io.github.redlock.LeaseScope;
 import io.github.redlock.support.Futures;
+import io.github.redlock.support.SkippableTask;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -165,10 +166,10 @@ final class GuardedTask {
 						+ " must not return null instead of a CompletionStage");
 			}
 			Futures.onCancel(result, (failure) -> cancel(stage));
-			stage.whenComplete((value, failure) -> closeAsync(result, value, failure));
+			stage.whenComplete((value, failure) -> closeAsync(task, result, value, failure));
 		}
 		catch (Throwable ex) {
-			closeAsync(result, null, ex);
+			closeAsync(task, result, null, ex);
 		}
 	}
 
@@ -184,11 +185,14 @@ final class GuardedTask {
 	}
 
 	@SuppressWarnings("NullAway") // T determines whether the value is nullable
-	private <T extends @Nullable Object> void closeAsync(CompletableFuture<T> result, @Nullable T value,
+	private <T extends @Nullable Object> void closeAsync(Object task, CompletableFuture<T> result, @Nullable T value,
 			@Nullable Throwable failure) {
 		// a cancelled stage may complete before it stops its work
 		this.cancellation.thenRun(() -> {
 			LeaseLostException lost = lost();
+			if (!this.missing.isEmpty() && SkippableTask.wasSkipped(task)) {
+				this.leases.get(0).discard();
+			}
 			CompletableFuture<Void> closed = this.missing.isEmpty() ? Futures.done() : this.leases.get(0).closeAsync();
 			// a failure to close must not replace the outcome of the task
 			Futures.onComplete(closed, (released, closeFailure) -> {
