@@ -127,7 +127,9 @@ public @interface RedLocked {
 	String atLeast() default "";
 
 	/**
-	 * The maximum time the lock is held. If the method runs longer, the lock is lost.
+	 * The maximum time the lock is held. If the method runs longer, the lock is lost. The
+	 * time counts from the request to the masters, so a method can have less: up to 100
+	 * ms if another thread of this instance passes the lock on to it.
 	 * <p>
 	 * By default, there is no maximum.
 	 * @return the maximum hold time
