@@ -47,6 +47,9 @@ record LockOperation<R>(String name, LockRequest request, long[] arguments, bool
 
 	private static final Pattern OWNER = Pattern.compile("[0-9a-f]{32}");
 
+	/** The UUID of a client, and the id of a thread. */
+	private static final Pattern REDISSON_OWNER = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}:-?\\d+");
+
 	private static final int MAX_ARGUMENTS = 5;
 
 	/** The last one is a name, and may contain spaces. */
@@ -145,6 +148,14 @@ record LockOperation<R>(String name, LockRequest request, long[] arguments, bool
 		};
 	}
 
+	/**
+	 * Return whether the field of a hash is the owner of a lock. Otherwise, the hash may
+	 * be data of an application that happens to have the prefix of the locks.
+	 */
+	static boolean isOwner(String field) {
+		return OWNER.matcher(field).matches() || REDISSON_OWNER.matcher(field).matches();
+	}
+
 	// versions of this library without the queue store no name
 	static boolean isForeign(String owner, String stored) {
 		return !OWNER.matcher(owner).matches() || stored.indexOf(' ') < 0;
@@ -160,7 +171,7 @@ record LockOperation<R>(String name, LockRequest request, long[] arguments, bool
 		if (!isForeign(owner, stored)) {
 			return KeyRules.printable(stored.substring(stored.indexOf(' ') + 1));
 		}
-		return (owner.indexOf(':') >= 0) ? "the Redisson client " + KeyRules.printable(owner) : null;
+		return REDISSON_OWNER.matcher(owner).matches() ? "the Redisson client " + owner : null;
 	}
 
 	private static @Nullable Duration remaining(String[] parts) {

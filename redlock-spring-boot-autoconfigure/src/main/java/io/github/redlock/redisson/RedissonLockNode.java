@@ -222,7 +222,10 @@ final class RedissonLockNode implements LockNode {
 			List<String> texts = reply.stream().map((text) -> new String(text, StandardCharsets.UTF_8)).toList();
 			List<LockHolder> locks = new ArrayList<>();
 			for (int i = 1; i < texts.size(); i += FIELDS_OF_LOCK) {
-				locks.add(lock(texts.subList(i, i + FIELDS_OF_LOCK), prefix));
+				List<String> fields = texts.subList(i, i + FIELDS_OF_LOCK);
+				if (LockOperation.isOwner(fields.get(1))) {
+					locks.add(lock(fields, prefix));
+				}
 			}
 			return new LockScan(texts.get(0), locks);
 		});

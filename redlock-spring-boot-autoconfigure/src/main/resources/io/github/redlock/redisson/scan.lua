@@ -9,7 +9,8 @@ for step = 1, 5 do
   cursor = page[1]
   for _, key in ipairs(page[2]) do
     local held = redis.pcall('hscan', key, 0, 'count', 1)
-    if #held == 2 and #held[2] >= 2 then
+    -- a lock has a single field, whose value begins with a number
+    if #held == 2 and #held[2] == 2 and string.find(held[2][2], '^%d') then
       local remaining = string.format('%.0f', redis.call('pttl', key))
       for _, value in ipairs({key, held[2][1], held[2][2], remaining, redis.call('get', 'redlock:token:' .. key) or 0,
           redis.call('zcard', 'redlock:queue:' .. key)}) do
