@@ -75,6 +75,8 @@ class ConsumerApplicationTests {
 		till.pay(8);
 		assertThat(get("health")).contains("\"quorum\":{", "\"voting\":3");
 		assertThat(get("redlock")).contains("\"required\":2");
+		assertThat(get("redlock/orders:8")).contains("\"held\":false");
+		assertThat(get("redlock?key=orders/8")).contains("\"held\":false");
 		assertThat(get("metrics/redlock.acquire")).contains("\"statistic\":\"COUNT\"");
 	}
 

@@ -17,6 +17,8 @@
 package io.github.redlock.quorum;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
@@ -66,8 +68,7 @@ final class LockFailures {
 	private static LockBusyException busyElsewhere(List<String> keys, LostRound lost, String tried) {
 		Busy holder = lost.holder();
 		if (holder != null) {
-			String held = "[" + lost.keyOf(holder) + "]"
-					+ ((keys.size() > 1) ? ", one of " + KeyLists.abbreviate(keys) + "," : "");
+			String held = oneOf(lost.keyOf(holder), keys);
 			String message = "The lock on %s is %s; other instances waiting: %d; gave up %s".formatted(held, holder,
 					holder.queue().others(), tried);
 			return new LockBusyException(message, keys, holder.instance(), holder.remaining(), holder.queue().others());
@@ -75,6 +76,10 @@ final class LockFailures {
 		return new LockBusyException("The lock on " + KeyLists.abbreviate(keys)
 				+ " is still held or reserved elsewhere " + tried + " " + lost.replies().describe("granted"), keys,
 				null, null, lost.replies().longestQueue());
+	}
+
+	private static String oneOf(String key, List<String> keys) {
+		return "[" + key + "]" + ((keys.size() > 1) ? ", one of " + KeyLists.abbreviate(keys) + "," : "");
 	}
 
 	private static QuorumUnavailableException unavailable(List<String> keys, LostRound lost, String tried,
@@ -98,11 +103,13 @@ final class LockFailures {
 	 * Report that other callers of this process are still ahead.
 	 */
 	static LockBusyException busyHere(List<String> keys, Duration waited, AcquisitionContext context) {
-		Duration remaining = context.remainingOfLeaseOn(keys);
+		String longestHeld = Collections.max(keys, Comparator
+			.comparing((key) -> context.remainingOfLeaseOn(List.of(key)), Comparator.nullsFirst(Duration::compareTo)));
+		Duration remaining = context.remainingOfLeaseOn(List.of(longestHeld));
 		if (remaining != null) {
 			return new LockBusyException(
 					"The lock on %s is held by another caller in this instance, %s, for another %d ms; gave up after %d ms"
-						.formatted(KeyLists.abbreviate(keys), context.instanceName(), remaining.toMillis(),
+						.formatted(oneOf(longestHeld, keys), context.instanceName(), remaining.toMillis(),
 								waited.toMillis()),
 					keys, context.instanceName(), remaining, null);
 		}
@@ -129,13 +136,6 @@ final class LockFailures {
 				"The lock on %s could not be renewed: too few of %d masters confirmed it, %d are required; it remains valid for %d ms"
 					.formatted(lease.keys(), quorum.size(), quorum.majority(), lease.remaining().toMillis()),
 				lease.keys(), Map.of());
-	}
-
-	static QuorumUnavailableException notBroken(String key, Quorum quorum) {
-		return new QuorumUnavailableException(
-				"The lock on [%s] may still exist: too few of %d masters confirmed its removal, %d are required"
-					.formatted(key, quorum.size(), quorum.majority()),
-				List.of(key), Map.of());
 	}
 
 	static LeaseLostException released(List<String> keys) {

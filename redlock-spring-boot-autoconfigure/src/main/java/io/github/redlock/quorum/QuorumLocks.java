@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -34,11 +33,11 @@ import io.github.redlock.LockHolder;
 import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.RedLockException;
 import io.github.redlock.RedLockListener;
-import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.master.MasterStatus;
 import io.github.redlock.quorum.round.Inspection;
+import io.github.redlock.quorum.round.Inspection.BrokenLock;
 import io.github.redlock.quorum.round.MasterWatch;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.QuorumCall;
@@ -241,36 +240,25 @@ public final class QuorumLocks implements AutoCloseable {
 	 * has stopped working. In this process, a lease of that holder is lost at once, and
 	 * an undecided round is repeated, even if the removal then fails.
 	 * @param key the key, without the prefix
-	 * @return a future of the number of masters that had the lock. It fails with a
-	 * {@link QuorumUnavailableException} if too few masters answer.
+	 * @return a future of the result. It fails with a {@link QuorumUnavailableException}
+	 * if too few masters answer.
 	 */
-	public CompletableFuture<Integer> breakLock(String key) {
+	public CompletableFuture<BrokenLock> breakLock(String key) {
+		Consumer<List<String>> revokeHere = (
+				owners) -> this.context.callers().first(key).ifPresent((caller) -> caller.revoke(owners));
 		// like a release, it overtakes the callers that may be piling up for this lock
-		return Futures.continuedOn(
-				this.loop.submitRelease(
-						() -> this.inspection.possibleHolders(key).thenCompose((found) -> breakLock(key, found))),
+		return Futures.continuedOn(this.loop.submitRelease(() -> this.inspection.breakLock(key, revokeHere)),
 				this.notifier.callbacks());
-	}
-
-	// names the owners, since the lock may change hands before the request arrives
-	private CompletableFuture<Integer> breakLock(String key, Map<Master, Busy> found) {
-		List<String> owners = found.values().stream().map(Busy::owner).toList();
-		this.context.callers().first(key).ifPresent((caller) -> caller.revoke(owners));
-		// a master counts even if the holder's own release has removed the lock first
-		QuorumCall call = new QuorumCall(this.quorum, (master, answer) -> master.breakLock(key, owners,
-				(removed) -> answer.accept((removed != null) ? removed || found.containsKey(master) : null)));
-		return call.allAnswered().thenApply((answered) -> {
-			if (!answered.hasMajorityAnswered()) {
-				throw LockFailures.notBroken(key, this.quorum);
-			}
-			return answered.yes();
-		});
 	}
 
 	// begins after the releases that have been requested
 	private CompletableFuture<Integer> askAll(BiConsumer<Master, Consumer<@Nullable Boolean>> question) {
 		return this.loop
 			.submitRelease(() -> new QuorumCall(this.quorum, question).allAnswered().thenApply(QuorumCall::yes));
+	}
+
+	public String instanceName() {
+		return this.context.instanceName();
 	}
 
 	public int majority() {

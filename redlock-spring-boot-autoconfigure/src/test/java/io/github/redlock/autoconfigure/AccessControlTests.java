@@ -87,7 +87,7 @@ class AccessControlTests {
 			masters.forEach((master) -> MasterProbe.of(master).command("HSET", "lock:foreign", "redisson:1", "1"));
 			assertThat(redLock.lock("foreign").waitFor(Duration.ofMillis(500)).tryAcquire()).isEmpty();
 			assertThat(redLock.inspect("a")).isPresent();
-			assertThat(one.getBean(QuorumLocks.class).breakLock("a").join()).isEqualTo(3);
+			assertThat(one.getBean(QuorumLocks.class).breakLock("a").join().masters()).isEqualTo(3);
 			masters.get(1).wipe();
 			awaitAllMasters(one);
 			for (RedisMaster master : masters) {

@@ -18,6 +18,7 @@ package io.github.redlock.autoconfigure;
 
 import java.time.Duration;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
@@ -157,6 +158,29 @@ class HolderNameTests {
 	}
 
 	@Test
+	void namesTheKeyThatACallerOfThisInstanceHolds() {
+		this.runner.run((context) -> {
+			RedLockClient redLock = context.getBean(RedLockClient.class);
+			try (Lease lease = redLock.lock("here").acquire()) {
+				assertThat(refusal(redLock.lock(lease.keys().get(0), "free"))).hasMessageStartingWith(
+						"The lock on [here], one of [here, free], is held by another caller in this instance");
+			}
+		});
+	}
+
+	@Test
+	void doesNotMistakeDataOfAnApplicationForTheNameOfAHolder() {
+		for (int i = 0; i < this.masters.size(); i++) {
+			store(i, "cart", "mail:jane@example.com", "2", 60);
+		}
+		this.runner.run((context) -> {
+			LockBusyException busy = refusal(context.getBean(RedLockClient.class).lock("cart"));
+			assertThat(busy.getHolder()).isNull();
+			assertThat(busy).hasMessageContaining("held elsewhere").hasMessageNotContaining("jane");
+		});
+	}
+
+	@Test
 	void reportsTheLongestNameCompletely() {
 		String name = "n".repeat(200);
 		this.runner.withPropertyValues("redlock.instance-name=" + name).run((context) -> {
@@ -260,7 +284,7 @@ class HolderNameTests {
 	void namesAHolderIfAnotherKeyHasADifferentOwnerOnEachMaster() {
 		for (int i = 0; i < this.masters.size(); i++) {
 			store(i, "ours", "a".repeat(32), "60000 billing", 60);
-			store(i, "theirs", "redisson-" + i + ":1", "1", 50);
+			store(i, "theirs", UUID.randomUUID() + ":1", "1", 50);
 		}
 		this.runner.run((context) -> {
 			RedLockClient redLock = context.getBean(RedLockClient.class);

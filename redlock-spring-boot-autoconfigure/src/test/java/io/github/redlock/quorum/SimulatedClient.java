@@ -532,7 +532,7 @@ final class SimulatedClient implements Clocks, Timer {
 		this.running++;
 		after(this.world.between(0, 600 * MILLIS), () -> {
 			String key = this.simulation.habits().anyKey().get(0);
-			this.locks.breakLock(key).whenComplete((masters, failure) -> {
+			this.locks.breakLock(key).whenComplete((broken, failure) -> {
 				this.running--;
 				promises().hasBroken(this, failure);
 				if (this.simulation.isRunning()) {

@@ -59,7 +59,7 @@ final class Instance implements AutoCloseable {
 	}
 
 	int breakLock(String key) {
-		return this.context.getBean(QuorumLocks.class).breakLock(key).join();
+		return this.context.getBean(QuorumLocks.class).breakLock(key).join().masters();
 	}
 
 	RedLockClient client() {

@@ -28,6 +28,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -118,11 +119,12 @@ class RedLockConsoleTests {
 	}
 
 	@Test
-	void breakingALockIsUnavailableWithoutAQuorum() throws Exception {
+	void inspectingOrBreakingALockIsUnavailableWithoutAQuorum() throws Exception {
 		start(EXPOSED, "management.endpoint.redlock.access=unrestricted");
 		this.masters.get(0).hang();
 		this.masters.get(1).hang();
 		try {
+			assertThat(get("actuator/redlock/stuck").statusCode()).isEqualTo(503);
 			assertThat(send("DELETE", "actuator/redlock?key=stuck").statusCode()).isEqualTo(503);
 		}
 		finally {
@@ -145,21 +147,27 @@ class RedLockConsoleTests {
 				assertThat(JsonPath.<String>read(state, "$.lookedUp.lock.instance")).isEqualTo("other");
 				assertThat(JsonPath.<Integer>read(state, "$.voting")).isEqualTo(3);
 			});
+			for (String path : List.of("actuator/redlock/orders:42", "actuator/redlock?key=orders:42")) {
+				assertThat(JsonPath.<String>read(get(path).body(), "$.holder")).isEqualTo("other");
+			}
 		}
 		await().atMost(Duration.ofSeconds(10))
 			.until(() -> JsonPath.<Integer>read(get("actuator/redlockconsole/state").body(), "$.found") == 0);
 	}
 
 	@Test
-	void namesARedissonClientButNotOtherData() throws Exception {
+	void listsTheLockOfARedissonClientButNotOtherData() throws Exception {
 		try (RedisMasters shared = RedisMasters.start(1)) {
 			start(EXPOSED, "redlock.nodes=" + shared.nodes(), "redlock.node-timeout=1s");
-			create(shared.get(0), "HSET lock:a 4f1c:17 1");
+			String owner = UUID.randomUUID() + ":17";
+			create(shared.get(0), "HSET lock:a " + owner + " 1");
+			create(shared.get(0), "HSET lock:c mail:ada@example.com 2");
+			create(shared.get(0), "HSET lock:d " + "d".repeat(32) + " report.pdf");
 			create(shared.get(0), "HSET lock:b customer \"Ada Lovelace\"");
 			String state = get("actuator/redlockconsole/state").body();
 			assertThat(JsonPath.<List<String>>read(state, "$.locks[*].instance"))
-				.containsExactly("the Redisson client 4f1c:17");
-			assertThat(JsonPath.<List<Boolean>>read(state, "$.locks[*].dated")).containsExactly(false, false);
+				.containsExactly("the Redisson client " + owner);
+			assertThat(JsonPath.<List<Boolean>>read(state, "$.locks[*].dated")).containsExactly(false);
 			this.context.close();
 		}
 	}

@@ -43,7 +43,8 @@ import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks all masters about a lock or about themselves, and waits for each of them.
+ * Serves operators: asks all masters about a lock or about themselves, or breaks a lock.
+ * It waits for each master, not only for a majority.
  */
 public final class Inspection {
 
@@ -91,11 +92,33 @@ public final class Inspection {
 	}
 
 	/**
-	 * Find the {@link Replies#possibleHolders() possible holders} of a key.
-	 * @return a future of them, by master; it fails if too few masters answer
+	 * Remove the locks of the {@link Replies#possibleHolders() possible holders} of a
+	 * key.
+	 * @param beforeRemoval receives their owners
+	 * @return a future of the result; it fails if too few masters answer
 	 */
-	public CompletableFuture<Map<Master, Busy>> possibleHolders(String key) {
-		return inspect(key).thenApply((replies) -> requireQuorum(replies, key).possibleHolders());
+	public CompletableFuture<BrokenLock> breakLock(String key, Consumer<List<String>> beforeRemoval) {
+		return inspect(key).thenCompose((replies) -> remove(key, requireQuorum(replies, key), beforeRemoval));
+	}
+
+	// names the owners, since the lock may change hands before the request arrives
+	private CompletableFuture<BrokenLock> remove(String key, Replies replies, Consumer<List<String>> beforeRemoval) {
+		Map<Master, Busy> found = replies.possibleHolders();
+		LockHolder holder = holderOf(key, replies);
+		List<String> owners = found.values().stream().map(Busy::owner).toList();
+		beforeRemoval.accept(owners);
+		// a master counts even if the holder's own release has removed the lock first
+		QuorumCall call = new QuorumCall(this.quorum, (master, answer) -> master.breakLock(key, owners,
+				(removed) -> answer.accept((removed != null) ? removed || found.containsKey(master) : null)));
+		return call.allAnswered().thenApply((answered) -> {
+			if (!answered.hasMajorityAnswered()) {
+				throw new QuorumUnavailableException(
+						"The lock on [%s] may still exist: too few of %d masters confirmed its removal, %d are required"
+							.formatted(key, this.quorum.size(), this.quorum.majority()),
+						List.of(key), Map.of());
+			}
+			return new BrokenLock(holder, answered.yes());
+		});
 	}
 
 	private CompletableFuture<Replies> inspect(String key) {
@@ -152,6 +175,15 @@ public final class Inspection {
 			return master.isUnreachable() ? Condition.UNREACHABLE : Condition.HUNG;
 		}
 		return (reply instanceof Granted || reply instanceof Busy) ? Condition.UP : Condition.RECOVERING;
+	}
+
+	/**
+	 * The result of breaking a lock.
+	 *
+	 * @param holder who held it, or {@code null} if it was free on a majority
+	 * @param masters how many masters had it
+	 */
+	public record BrokenLock(@Nullable LockHolder holder, int masters) {
 	}
 
 }

@@ -17,6 +17,8 @@
 package io.github.redlock.autoconfigure.endpoint;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +49,7 @@ import org.springframework.context.event.EventListener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
@@ -74,7 +77,7 @@ class RedLockEndpointTests {
 
 	@Test
 	void showsMastersLeasesAndWaiters() {
-		this.runner.run((context) -> {
+		this.runner.withPropertyValues("redlock.instance-name=billing").run((context) -> {
 			RedLockClient redLock = context.getBean(RedLockClient.class);
 			RedLockEndpoint endpoint = context.getBean(RedLockEndpoint.class);
 			Lease lease = redLock.lock("orders:42").name("orders").acquire();
@@ -83,6 +86,7 @@ class RedLockEndpointTests {
 				.waitFor(Duration.ofMinutes(1))
 				.acquireAsync();
 			RedLockEndpoint.Description description = endpoint.describe();
+			assertThat(description.instance()).isEqualTo("billing");
 			assertThat(description.quorum()).isEqualTo(new RedLockEndpoint.QuorumDescription(3, 3, 2));
 			assertThat(description.masters()).hasSize(3)
 				.allSatisfy((master) -> assertThat(master.condition()).isEqualTo(Condition.UP));
@@ -113,6 +117,23 @@ class RedLockEndpointTests {
 		assertThat(new RedLockEndpoint(locks, mock()).describe().held()).containsExactly(successor);
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "redis", "local" })
+	void showsWhoHoldsALockThatThisInstanceDoesNotWaitFor(String mode) {
+		ApplicationContextRunner runner = this.runner.withPropertyValues("redlock.mode=" + mode);
+		runner.withPropertyValues("redlock.instance-name=billing").run((other) -> runner.run((context) -> {
+			RedLockEndpoint endpoint = context.getBean(RedLockEndpoint.class);
+			assertThat(endpoint.read("reports/7"))
+				.isEqualTo(new RedLockEndpoint.LockDescription("reports/7", false, null, null, null, null));
+			try (Lease lease = other.getBean(RedLockClient.class).lock("reports/7").acquire()) {
+				RedLockEndpoint.LockDescription lock = endpoint.inspect(lease.keys().get(0));
+				assertThat(lock).extracting("held", "holder", "waiting").containsExactly(true, "billing", 0);
+				assertThat(lock.acquiredAt()).isCloseTo(Instant.now(), within(1, ChronoUnit.MINUTES));
+				assertThat(lock.remaining()).isPositive();
+			}
+		}));
+	}
+
 	@Test
 	void rejectsAnEmptyKey() {
 		this.runner.run((context) -> {
@@ -124,15 +145,17 @@ class RedLockEndpointTests {
 	}
 
 	@Test
-	void breaksAStuckLockOnAllMastersAndReportsWhoDidSo() {
-		this.runner.run((other) -> this.runner.run((context) -> {
+	void breaksAStuckLockOnAllMastersAndReportsWhoDidSo(CapturedOutput output) {
+		this.runner.withPropertyValues("redlock.instance-name=billing").run((other) -> this.runner.run((context) -> {
 			Lease stuck = other.getBean(RedLockClient.class).lock("stuck/7").lease(Duration.ofSeconds(3)).acquire();
 			RedLockClient redLock = context.getBean(RedLockClient.class);
 			await().until(() -> MasterProbe.holders(this.masters, "lock:stuck/7") == 3);
 			assertThat(redLock.lock("stuck/7").waitFor(Duration.ZERO).tryAcquire()).isEmpty();
 			RedLockEndpoint.Broken broken = context.getBean(RedLockEndpoint.class)
 				.breakAnyLock("stuck/7", SecurityContext.NONE);
-			assertThat(broken).isEqualTo(new RedLockEndpoint.Broken("stuck/7", 3));
+			assertThat(broken).extracting("key", "masters", "holder").containsExactly("stuck/7", 3, "billing");
+			assertThat(broken.remaining()).isPositive();
+			assertThat(output).containsPattern("masters that had it: 3; holder: billing, with \\d+ ms left");
 			try (Lease next = redLock.lock("stuck/7").waitFor(Duration.ZERO).acquire()) {
 				assertThat(next.token()).isGreaterThan(stuck.token());
 				await().atMost(Duration.ofSeconds(3)).until(() -> !stuck.isValid());
@@ -141,7 +164,9 @@ class RedLockEndpointTests {
 			assertThat(context.getBean(Audit.class).events).singleElement().satisfies((event) -> {
 				assertThat(event.getAuditEvent().getType()).isEqualTo("REDLOCK_BROKEN");
 				assertThat(event.getAuditEvent().getPrincipal()).isEqualTo("anonymous");
-				assertThat(event.getAuditEvent().getData()).containsEntry("key", "stuck/7").containsEntry("masters", 3);
+				assertThat(event.getAuditEvent().getData()).containsEntry("key", "stuck/7")
+					.containsEntry("masters", 3)
+					.containsEntry("holder", "billing");
 			});
 		}));
 	}

@@ -17,6 +17,7 @@
 package io.github.redlock.quorum.round;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -156,13 +157,9 @@ class InspectionTests {
 
 	private static Collection<String> owners(RecordingMaster... masters) {
 		Quorum quorum = RecordingMaster.quorum(List.of(masters), SETTINGS, Clocks.system(), NEVER);
-		return quorum.loop()
-			.submit(() -> new Inspection(quorum).possibleHolders("a"))
-			.join()
-			.values()
-			.stream()
-			.map(Busy::owner)
-			.toList();
+		List<String> owners = new ArrayList<>();
+		quorum.loop().submit(() -> new Inspection(quorum).breakLock("a", owners::addAll)).join();
+		return owners;
 	}
 
 }

@@ -118,7 +118,7 @@ final class RecordingMaster implements InvocationHandler {
 						: record("repair", this.repaired.thenApply(this::timed));
 			case "inspect" -> record("acquire", this.acquired.thenApply(this::timed));
 			case "confirm" -> record("confirm " + arguments[1], this.confirmed);
-			case "admit", "quarantine" -> record(method.getName(), CompletableFuture.completedStage(true));
+			case "admit", "quarantine", "breakLock" -> record(method.getName(), CompletableFuture.completedStage(true));
 			case "release" -> release((LockRequest) arguments[0], (Integer) arguments[1]);
 			default -> InvocationHandler.invokeDefault(proxy, method, arguments);
 		};
