@@ -47,6 +47,8 @@ record LockOperation<R>(String name, LockRequest request, long[] arguments, bool
 
 	private static final Pattern OWNER = Pattern.compile("[0-9a-f]{32}");
 
+	private static final Pattern LEASE_BEFORE_NAME = Pattern.compile("\\d+ ");
+
 	/** The UUID of a client, and the id of a thread. */
 	private static final Pattern REDISSON_OWNER = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}:-?\\d+");
 
@@ -158,7 +160,7 @@ record LockOperation<R>(String name, LockRequest request, long[] arguments, bool
 
 	// versions of this library without the queue store no name
 	static boolean isForeign(String owner, String stored) {
-		return !OWNER.matcher(owner).matches() || stored.indexOf(' ') < 0;
+		return !OWNER.matcher(owner).matches() || !LEASE_BEFORE_NAME.matcher(stored).lookingAt();
 	}
 
 	/**

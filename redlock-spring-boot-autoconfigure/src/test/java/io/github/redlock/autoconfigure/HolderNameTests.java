@@ -34,6 +34,7 @@ import io.github.redlock.test.RedisMasters;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
@@ -168,13 +169,15 @@ class HolderNameTests {
 		});
 	}
 
-	@Test
-	void doesNotMistakeDataOfAnApplicationForTheNameOfAHolder() {
+	@ParameterizedTest
+	@CsvSource({ "mail:jane@example.com, 2", "0123456789abcdef0123456789abcdef, Doe jane@example.com" })
+	void doesNotMistakeDataOfAnApplicationForTheNameOfAHolder(String field, String value) {
+		String key = UUID.randomUUID().toString();
 		for (int i = 0; i < this.masters.size(); i++) {
-			store(i, "cart", "mail:jane@example.com", "2", 60);
+			store(i, key, field, value, 60);
 		}
 		this.runner.run((context) -> {
-			LockBusyException busy = refusal(context.getBean(RedLockClient.class).lock("cart"));
+			LockBusyException busy = refusal(context.getBean(RedLockClient.class).lock(key));
 			assertThat(busy.getHolder()).isNull();
 			assertThat(busy).hasMessageContaining("held elsewhere").hasMessageNotContaining("jane");
 		});
