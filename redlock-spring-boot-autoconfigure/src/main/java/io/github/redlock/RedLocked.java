@@ -127,9 +127,9 @@ public @interface RedLocked {
 	String atLeast() default "";
 
 	/**
-	 * The maximum time the lock is held. If the method runs longer, the lock is lost. The
-	 * time counts from the request to the masters, so a method can have less: up to 100
-	 * ms if another thread of this instance passes the lock on to it.
+	 * The maximum time the lock is held. If the method runs longer, the lock is lost.
+	 * Leave a margin: the time counts from the request to the masters. If another thread
+	 * passes the lock on to the method, that request may be 100 ms old.
 	 * <p>
 	 * By default, there is no maximum.
 	 * @return the maximum hold time

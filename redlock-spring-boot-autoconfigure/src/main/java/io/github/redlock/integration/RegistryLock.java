@@ -150,6 +150,11 @@ public class RegistryLock implements Lock {
 		}
 	}
 
+	/**
+	 * Acquire the lock if it is free, even if this thread has been interrupted before.
+	 * @return {@code false} if the lock is held elsewhere, if this thread held it and has
+	 * lost it, or if the thread is interrupted during this call
+	 */
 	@Override
 	public boolean tryLock() {
 		// a holder keeps its interrupt, which may report the loss of the lock

@@ -89,7 +89,7 @@ public class RedLockEndpoint {
 	/**
 	 * Return the state of this instance, or of one lock. A request parameter can contain
 	 * any key, whereas servers change some slashes in a path.
-	 * @param key the key without the prefix, or {@code null} for this instance
+	 * @param key the key without the prefix, or {@code null} or empty for this instance
 	 * @return the result of {@link #inspect}, or else that of {@link #describe}
 	 */
 	@ReadOperation
@@ -97,7 +97,8 @@ public class RedLockEndpoint {
 	// Spring Boot 3 knows only the first annotation, the metadata of 4 only the second
 	@SuppressWarnings({ "deprecation", "MultipleNullnessAnnotations" })
 	public OperationResponseBody read(@org.springframework.lang.Nullable @Nullable String key) {
-		return (key != null) ? inspect(key) : describe();
+		// some JMX clients cannot send null
+		return (key != null && !key.isEmpty()) ? inspect(key) : describe();
 	}
 
 	/**

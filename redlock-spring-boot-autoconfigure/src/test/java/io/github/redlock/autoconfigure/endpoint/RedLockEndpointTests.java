@@ -123,6 +123,7 @@ class RedLockEndpointTests {
 		ApplicationContextRunner runner = this.runner.withPropertyValues("redlock.mode=" + mode);
 		runner.withPropertyValues("redlock.instance-name=billing").run((other) -> runner.run((context) -> {
 			RedLockEndpoint endpoint = context.getBean(RedLockEndpoint.class);
+			assertThat(endpoint.read("")).isInstanceOf(RedLockEndpoint.Description.class);
 			assertThat(endpoint.read("reports/7"))
 				.isEqualTo(new RedLockEndpoint.LockDescription("reports/7", false, null, null, null, null));
 			try (Lease lease = other.getBean(RedLockClient.class).lock("reports/7").acquire()) {
