@@ -43,6 +43,11 @@ final class RetryPolicy {
 	/** Healthy masters may answer this far apart, however short the node timeout is. */
 	private static final Duration MIN_SPLIT_TIMEOUT = Duration.ofMillis(5);
 
+	/**
+	 * After a longer round, the next poll would be due before the others have released.
+	 */
+	private static final Duration MAX_FIRST_SPLIT_TIMEOUT = RetrySchedule.POLL_INTERVAL.dividedBy(2);
+
 	private final Quorum quorum;
 
 	private final RandomGenerator random;
@@ -103,8 +108,8 @@ final class RetryPolicy {
 	 * @param longest the maximum
 	 */
 	Duration splitTimeout(Duration longest) {
-		Duration first = Durations.max(Durations.divide(this.quorum.nodeTimeout(), SPLIT_TIMEOUT_FACTOR),
-				MIN_SPLIT_TIMEOUT);
+		Duration tenth = Durations.divide(this.quorum.nodeTimeout(), SPLIT_TIMEOUT_FACTOR);
+		Duration first = Durations.min(Durations.max(tenth, MIN_SPLIT_TIMEOUT), MAX_FIRST_SPLIT_TIMEOUT);
 		double nanos = first.toNanos() * Math.pow(SPLIT_TIMEOUT_FACTOR, this.splits);
 		return Durations.min(Duration.ofNanos((long) nanos), longest);
 	}

@@ -65,7 +65,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 
 	private final List<Runnable> timeouts = new ArrayList<>();
 
-	private final Quorum quorum = quorum();
+	private final Quorum quorum = quorum(NODE_TIMEOUT);
 
 	private final Announcements announcements = new Announcements(this.quorum, "this");
 
@@ -97,6 +97,17 @@ class WaitingBetweenRoundsTests implements Clocks {
 		RetryPolicy policy = new RetryPolicy(this.quorum, new Random(1));
 		assertThat(policy.splitTimeout(LONG)).isEqualTo(Duration.ofMillis(5));
 		assertThat(policy.splitTimeout(Duration.ofMillis(2))).isEqualTo(Duration.ofMillis(2));
+	}
+
+	@Test
+	void awaitsTheReleasesOfTheOthersAfterAFirstSplitVoteHoweverLongTheNodeTimeoutIs() {
+		RetryPolicy policy = new RetryPolicy(quorum(Duration.ofSeconds(12)), new Random(1));
+		RetrySchedule waiting = refused();
+		beginRound(waiting);
+		waiting.roundBegins();
+		this.nanos += policy.splitTimeout(Duration.ofMinutes(1)).toNanos();
+		waiting.awaitTurn(Duration.ofMillis(20), this.quorum.masters().subList(0, 1), false);
+		assertThat(this.asked).isZero();
 	}
 
 	@Test
@@ -456,8 +467,8 @@ class WaitingBetweenRoundsTests implements Clocks {
 		this.nodes.get(index).releaseListeners.forEach(Runnable::run);
 	}
 
-	private Quorum quorum() {
-		QuorumSettings settings = new QuorumSettings(NODE_TIMEOUT, Duration.ofMillis(5), Duration.ofMillis(100),
+	private Quorum quorum(Duration nodeTimeout) {
+		QuorumSettings settings = new QuorumSettings(nodeTimeout, Duration.ofMillis(5), Duration.ofMillis(100),
 				Duration.ofMinutes(1));
 		Timer timer = (task, delay) -> {
 			this.pauses.add(delay);
