@@ -128,8 +128,8 @@ public @interface RedLocked {
 
 	/**
 	 * The maximum time the lock is held. If the method runs longer, the lock is lost.
-	 * Leave a margin: the time counts from the request to the masters. If another thread
-	 * passes the lock on to the method, that request may be 100 ms old.
+	 * Leave a margin: the time can count from the request to the masters. If another
+	 * thread passes the lock on to the method, that request may be 100 ms old.
 	 * <p>
 	 * By default, there is no maximum.
 	 * @return the maximum hold time

@@ -244,11 +244,14 @@ public final class QuorumLocks implements AutoCloseable {
 	 * if too few masters answer.
 	 */
 	public CompletableFuture<BrokenLock> breakLock(String key) {
-		Consumer<List<String>> revokeHere = (
-				owners) -> this.context.callers().first(key).ifPresent((caller) -> caller.revoke(owners));
 		// like a release, it overtakes the callers that may be piling up for this lock
-		return Futures.continuedOn(this.loop.submitRelease(() -> this.inspection.breakLock(key, revokeHere)),
+		return Futures.continuedOn(
+				this.loop.submitRelease(() -> this.inspection.breakLock(key, (owners) -> revoke(key, owners))),
 				this.notifier.callbacks());
+	}
+
+	private void revoke(String key, List<String> owners) {
+		this.context.callers().first(key).ifPresent((caller) -> caller.revoke(owners));
 	}
 
 	// begins after the releases that have been requested
