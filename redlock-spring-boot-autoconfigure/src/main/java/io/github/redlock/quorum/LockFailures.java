@@ -17,8 +17,6 @@
 package io.github.redlock.quorum;
 
 import java.time.Duration;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
@@ -103,9 +101,15 @@ final class LockFailures {
 	 * Report that other callers of this process are still ahead.
 	 */
 	static LockBusyException busyHere(List<String> keys, Duration waited, AcquisitionContext context) {
-		String longestHeld = Collections.max(keys, Comparator
-			.comparing((key) -> context.remainingOfLeaseOn(List.of(key)), Comparator.nullsFirst(Duration::compareTo)));
-		Duration remaining = context.remainingOfLeaseOn(List.of(longestHeld));
+		String longestHeld = keys.get(0);
+		Duration remaining = null;
+		for (String key : keys) {
+			Duration left = context.remainingOfLeaseOn(List.of(key));
+			if (left != null && (remaining == null || left.compareTo(remaining) > 0)) {
+				longestHeld = key;
+				remaining = left;
+			}
+		}
 		if (remaining != null) {
 			return new LockBusyException(
 					"The lock on %s is held by another caller in this instance, %s, for another %d ms; gave up after %d ms"
