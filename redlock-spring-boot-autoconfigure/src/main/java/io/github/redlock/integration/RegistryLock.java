@@ -212,9 +212,7 @@ public class RegistryLock implements Lock {
 			return true;
 		}
 		// the loss has interrupted this thread, which may have handled that already
-		if (Thread.interrupted()) {
-			throw new InterruptedException(lostWhileHeld());
-		}
+		throwIfInterrupted();
 		// LockRegistryLeaderInitiator never unlocks after false, but tries again later
 		end(hold);
 		return false;
