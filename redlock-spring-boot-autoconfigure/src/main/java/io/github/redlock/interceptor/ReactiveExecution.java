@@ -317,17 +317,17 @@ final class ReactiveExecution implements Execution {
 		 * subscribed to inside that call, so the lock is not released before it returns.
 		 */
 		private void acquire(MonoSink<Hold> sink) {
-			CompletableFuture<@Nullable Void> task;
+			CompletableFuture<@Nullable Void> result;
 			try (LeaseScope scope = LeaseScope.resume(this.callerScope)) {
-				task = this.invocation.lock().callAsync(new SkippableTask<>((lease) -> {
+				result = this.invocation.lock().callAsync(new SkippableTask<>((lease) -> {
 					this.context = Context.of(Lease.class, lease).putNonNull(LeaseScope.class, LeaseScope.current());
 					sink.success(this);
 					return this.workEnded;
 				}, this.invocation::isStarted));
 			}
 			// also cancels workEnded, and so releases a lock that the sink has dropped
-			sink.onCancel(() -> task.cancel(true));
-			Futures.onComplete(task, (done, failure) -> {
+			sink.onCancel(() -> result.cancel(true));
+			Futures.onComplete(result, (done, failure) -> {
 				if (failure == null) {
 					this.released.complete(null);
 				}

@@ -185,23 +185,31 @@ final class GuardedTask {
 	}
 
 	@SuppressWarnings("NullAway") // T determines whether the value is nullable
-	private <T extends @Nullable Object> void closeAsync(Object task, CompletableFuture<T> result, @Nullable T value,
-			@Nullable Throwable failure) {
+	private <T extends @Nullable Object> void closeAsync(Function<Lease, ?> task, CompletableFuture<T> result,
+			@Nullable T value, @Nullable Throwable failure) {
 		// a cancelled stage may complete before it stops its work
 		this.cancellation.thenRun(() -> {
 			LeaseLostException lost = lost();
-			if (!this.missing.isEmpty() && SkippableTask.wasSkipped(task)) {
-				this.leases.get(0).discard();
-			}
-			CompletableFuture<Void> closed = this.missing.isEmpty() ? Futures.done() : this.leases.get(0).closeAsync();
 			// a failure to close must not replace the outcome of the task
-			Futures.onComplete(closed, (released, closeFailure) -> {
+			Futures.onComplete(closeNewLease(task), (released, closeFailure) -> {
 				if (failure != null && lost != null) {
 					addLoss(Futures.unwrap(failure), lost);
 				}
 				Futures.complete(result, value, (failure != null) ? failure : lost);
 			});
 		});
+	}
+
+	private CompletableFuture<Void> closeNewLease(Function<Lease, ?> task) {
+		if (this.missing.isEmpty()) {
+			return Futures.done();
+		}
+		HeldLease lease = this.leases.get(0);
+		if (SkippableTask.wasSkipped(task)) {
+			lease.discard();
+			return Futures.done();
+		}
+		return lease.closeAsync();
 	}
 
 	// a surrounding lease may have been lost during the acquisition

@@ -250,6 +250,7 @@ public final class QuorumLocks implements AutoCloseable {
 				this.notifier.callbacks());
 	}
 
+	// only the first caller of a key asks the masters or holds the lock
 	private void revoke(String key, List<String> owners) {
 		this.context.callers().first(key).ifPresent((caller) -> caller.revoke(owners));
 	}

@@ -41,7 +41,7 @@ public record SkippableTask<L, S>(Function<L, S> task, BooleanSupplier hasStarte
 	 * @param task any task
 	 * @return {@code false} unless it is a {@code SkippableTask}
 	 */
-	public static boolean wasSkipped(Object task) {
+	public static boolean wasSkipped(Function<?, ?> task) {
 		return task instanceof SkippableTask<?, ?> skippable && !skippable.hasStarted.getAsBoolean();
 	}
 
