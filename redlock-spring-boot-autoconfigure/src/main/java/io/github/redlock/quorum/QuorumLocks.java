@@ -33,6 +33,7 @@ import io.github.redlock.LockHolder;
 import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.RedLockException;
 import io.github.redlock.RedLockListener;
+import io.github.redlock.quorum.master.Answer;
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.master.MasterStatus;
@@ -256,7 +257,7 @@ public final class QuorumLocks implements AutoCloseable {
 	}
 
 	// begins after the releases that have been requested
-	private CompletableFuture<Integer> askAll(BiConsumer<Master, Consumer<@Nullable Boolean>> question) {
+	private CompletableFuture<Integer> askAll(BiConsumer<Master, Consumer<Answer>> question) {
 		return this.loop
 			.submitRelease(() -> new QuorumCall(this.quorum, question).allAnswered().thenApply(QuorumCall::yes));
 	}

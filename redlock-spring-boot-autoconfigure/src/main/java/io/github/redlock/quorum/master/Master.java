@@ -40,13 +40,12 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * The callback of a request runs later on the event loop, with the answer, once it is
  * dropped, or after a timeout of the {@link MasterChannel}. If the answer is late, it
- * runs a second time. A callback for a plain value receives {@code null} if there is no
- * usable answer.
+ * runs a second time.
  */
 public final class Master implements MasterChannel.Listener {
 
 	/** The callback of a request whose answer does not matter. */
-	public static final Consumer<@Nullable Boolean> IGNORED = (answer) -> {
+	public static final Consumer<Answer> IGNORED = (answer) -> {
 	};
 
 	/** For requests that concern the master itself. They are outdated after a second. */
@@ -156,31 +155,37 @@ public final class Master implements MasterChannel.Listener {
 		sendUnlessSuspended(Priority.URGENT, NO_LOCK, this.node::rehearse, vote(callback));
 	}
 
-	public void confirm(LockRequest request, long token, Consumer<@Nullable Boolean> callback) {
-		sendUnlessSuspended(Priority.URGENT, request, () -> this.node.confirm(request, token), orNull(callback));
+	public void confirm(LockRequest request, long token, Consumer<Answer> callback) {
+		sendUnlessSuspended(Priority.URGENT, request, () -> this.node.confirm(request, token), yesOrNo(callback));
 	}
 
-	public PendingRequest extend(LockRequest request, Consumer<@Nullable Boolean> callback) {
+	public PendingRequest extend(LockRequest request, Consumer<Answer> callback) {
 		return sendUnlessSuspended(Priority.URGENT, request, () -> this.node.extend(withClockMargin(request)),
-				orNull(callback));
+				yesOrNo(callback));
 	}
 
 	/**
 	 * Release a lock, as {@link LockNode#release} does.
 	 */
-	public void release(LockRequest request, int unanswered, boolean stayQueued, Consumer<@Nullable Boolean> callback) {
+	public void release(LockRequest request, int unanswered, boolean stayQueued, Consumer<Answer> callback) {
 		LockRequest release = request.forRelease();
 		this.channel.send(Priority.RELEASE, release, () -> this.node.release(release, unanswered, stayQueued),
 				(held, failure) -> {
 					if (held != null) {
 						this.pendingReleases.remove(request.owner());
 					}
-					callback.accept(held);
+					callback.accept(Answer.of(held));
 				});
 	}
 
+	/**
+	 * Enter this process into the queues of a lock, without requesting the lock.
+	 * @param callback receives how many processes are ahead, or {@code null} if there is
+	 * no answer
+	 */
 	public PendingRequest joinQueues(LockRequest request, Consumer<@Nullable Integer> callback) {
-		return sendUnlessSuspended(Priority.RELEASE, request, () -> this.node.joinQueues(request), orNull(callback));
+		return sendUnlessSuspended(Priority.RELEASE, request, () -> this.node.joinQueues(request),
+				(ahead, failure) -> callback.accept(ahead));
 	}
 
 	/**
@@ -189,7 +194,7 @@ public final class Master implements MasterChannel.Listener {
 	 * removes a process that misses its reservation.
 	 */
 	public void leaveQueues(LockRequest request) {
-		sendUnlessSuspended(Priority.BACKGROUND, request, () -> this.node.release(request, 0, false), orNull(IGNORED));
+		sendUnlessSuspended(Priority.BACKGROUND, request, () -> this.node.release(request, 0, false), yesOrNo(IGNORED));
 	}
 
 	/**
@@ -201,7 +206,7 @@ public final class Master implements MasterChannel.Listener {
 		this.pendingReleases.add(withClockMargin(request).withTicket(0));
 	}
 
-	public void breakLock(String key, List<String> owners, Consumer<@Nullable Boolean> callback) {
+	public void breakLock(String key, List<String> owners, Consumer<Answer> callback) {
 		sendUrgent(() -> this.node.breakLock(key, owners), callback);
 	}
 
@@ -217,8 +222,8 @@ public final class Master implements MasterChannel.Listener {
 		return this.node.subscribeToReleases(keys, () -> this.loop.execute(mayBeFree));
 	}
 
-	void sendUrgent(Supplier<CompletionStage<Boolean>> operation, Consumer<@Nullable Boolean> callback) {
-		this.channel.send(Priority.URGENT, NO_LOCK, operation, orNull(callback));
+	void sendUrgent(Supplier<CompletionStage<Boolean>> operation, Consumer<Answer> callback) {
+		this.channel.send(Priority.URGENT, NO_LOCK, operation, yesOrNo(callback));
 	}
 
 	private <T> PendingRequest sendUnlessSuspended(Priority priority, LockRequest request,
@@ -236,8 +241,8 @@ public final class Master implements MasterChannel.Listener {
 		return request.withLease(request.lease().plus(this.nodeTimeout));
 	}
 
-	private static <T> BiConsumer<@Nullable T, @Nullable Throwable> orNull(Consumer<@Nullable T> callback) {
-		return (answer, failure) -> callback.accept(answer);
+	private static BiConsumer<@Nullable Boolean, @Nullable Throwable> yesOrNo(Consumer<Answer> callback) {
+		return (reply, failure) -> callback.accept(Answer.of(reply));
 	}
 
 	private BiConsumer<@Nullable TimedReply, @Nullable Throwable> vote(Consumer<AcquireReply> callback) {
@@ -363,11 +368,11 @@ public final class Master implements MasterChannel.Listener {
 	 * will soon be closed.
 	 * @param callback runs when the master has executed them, since it answers in order
 	 */
-	public void drain(Consumer<@Nullable Boolean> callback) {
+	public void drain(Consumer<Answer> callback) {
 		this.channel.sendWithoutLimit();
 		this.pendingReleases.retryForTheLastTime();
 		this.channel.send(Priority.BACKGROUND, NO_LOCK, this.node::ping,
-				(pong, failure) -> callback.accept(failure == null));
+				(pong, failure) -> callback.accept(Answer.of(failure == null)));
 	}
 
 	/**

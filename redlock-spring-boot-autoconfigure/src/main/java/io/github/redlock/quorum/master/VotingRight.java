@@ -117,7 +117,7 @@ public final class VotingRight {
 	/**
 	 * Allow the new master to vote.
 	 */
-	public void admit(NewMaster reply, Consumer<@Nullable Boolean> callback) {
+	public void admit(NewMaster reply, Consumer<Answer> callback) {
 		this.master.sendUrgent(() -> this.node.admit(reply), callback);
 	}
 
@@ -136,14 +136,14 @@ public final class VotingRight {
 	 * Begin a scheduled quarantine now. Otherwise, short-lived processes would all end
 	 * before they begin it.
 	 */
-	public void quarantineIfScheduled(Consumer<@Nullable Boolean> callback) {
+	public void quarantineIfScheduled(Consumer<Answer> callback) {
 		NewMaster reply = this.scheduledQuarantine;
 		this.scheduledQuarantine = null;
 		if (reply != null) {
 			this.master.sendUrgent(() -> this.node.quarantine(reply), callback);
 		}
 		else {
-			callback.accept(false);
+			callback.accept(Answer.NO);
 		}
 	}
 
@@ -156,7 +156,7 @@ public final class VotingRight {
 	public void quarantineForClock(Duration step) {
 		long asked = this.clocks.nanoTime();
 		this.master.sendUrgent(() -> this.node.quarantine(step), (begun) -> {
-			if (Boolean.TRUE.equals(begun) && !this.clock.hasSteppedSince(asked)) {
+			if (begun == Answer.YES && !this.clock.hasSteppedSince(asked)) {
 				this.clock.accept();
 				this.master.logOutage(IN_QUARANTINE, ClockSet.describe(step));
 			}

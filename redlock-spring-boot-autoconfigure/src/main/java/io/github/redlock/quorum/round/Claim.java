@@ -26,6 +26,7 @@ import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.NotAsked;
 import io.github.redlock.quorum.master.AcquireReply.Unknown;
 import io.github.redlock.quorum.master.AcquireReply.Unreplicated;
+import io.github.redlock.quorum.master.Answer;
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.Master;
@@ -124,26 +125,26 @@ final class Claim {
 	/**
 	 * Write a fencing token back, unless the master has not granted the lock.
 	 */
-	void confirm(long token, Consumer<@Nullable Boolean> answer) {
+	void confirm(long token, Consumer<Answer> answer) {
 		if (reply() == null || reply() instanceof Granted) {
 			this.master.confirm(this.round.request(), token, answer);
 		}
 		else {
-			answer.accept(false);
+			answer.accept(Answer.NO);
 		}
 	}
 
 	/**
 	 * Release the lock, unless that would change nothing on the master.
 	 * @param stayQueued whether this process keeps its place in the queues
-	 * @param answer receives {@code true} if the master is rid of the lock, or the
-	 * acquisition was withdrawn just now; {@code null} if the master needs no release or
+	 * @param answer receives {@code YES} if the master is rid of the lock, or the
+	 * acquisition was withdrawn just now; {@code NONE} if the master needs no release or
 	 * has not answered
 	 */
-	void release(boolean stayQueued, Consumer<@Nullable Boolean> answer) {
+	void release(boolean stayQueued, Consumer<Answer> answer) {
 		boolean withdrawn = this.firstRequest != null && this.firstRequest.withdraw();
 		if ((withdrawn || reply() instanceof NotAsked) && this.lastRepair == null) {
-			answer.accept(withdrawn ? Boolean.TRUE : null);
+			answer.accept(withdrawn ? Answer.YES : Answer.NONE);
 		}
 		else if (needsRelease(stayQueued)) {
 			// after a repair, a lock does not show which of the requests has arrived
@@ -151,11 +152,11 @@ final class Claim {
 					: this.unanswered;
 			this.master.release(this.round.request(), mayStillArrive, stayQueued, (held) -> {
 				released(held);
-				answer.accept((held != null) ? Boolean.TRUE : null);
+				answer.accept((held != Answer.NONE) ? Answer.YES : Answer.NONE);
 			});
 		}
 		else {
-			answer.accept(null);
+			answer.accept(Answer.NONE);
 		}
 	}
 
@@ -168,9 +169,9 @@ final class Claim {
 		return !stayQueued && !this.master.isSuspended();
 	}
 
-	private void released(@Nullable Boolean held) {
-		if (held != null) {
-			this.absentAtRelease = !held;
+	private void released(Answer held) {
+		if (held != Answer.NONE) {
+			this.absentAtRelease = (held == Answer.NO);
 		}
 		else if (mayHoldLock()) {
 			releaseLater();

@@ -36,6 +36,7 @@ import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.NotAsked;
 import io.github.redlock.quorum.master.AcquireReply.Unknown;
+import io.github.redlock.quorum.master.Answer;
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.master.MasterStatus;
 import io.github.redlock.quorum.master.MasterStatus.Condition;
@@ -73,7 +74,11 @@ public final class Inspection {
 		return all.thenApply((replies) -> holderOf(key, requireQuorum(replies, key)));
 	}
 
-	// never guesses between instances, since an operator may stop the one that is named
+	/**
+	 * Describe the holder that the replies show. If several owners could be the holder,
+	 * it has no name, since an operator may stop the instance that is named.
+	 * @return the holder, or {@code null} if the key is free
+	 */
 	private static @Nullable LockHolder holderOf(String key, Replies replies) {
 		Busy mostNamed = replies.mostNamedHolder();
 		boolean freeOnMajority = replies.isWon();
@@ -81,14 +86,17 @@ public final class Inspection {
 			return null;
 		}
 		Collection<Busy> candidates = replies.possibleHolders().values();
-		boolean unambiguous = replies.isHeldOnMajority() || candidates.stream().allMatch(Busy::isForeign)
-				|| candidates.stream().map(Busy::owner).distinct().count() == 1;
-		if (unambiguous) {
+		if (replies.isHeldOnMajority() || isOneHolder(candidates)) {
 			return mostNamed.asHolderOf(key);
 		}
 		Busy lastToExpire = Collections.max(candidates, Comparator.comparing(Replies::freeAfter));
 		return new LockHolder(key, null, null, lastToExpire.remaining(), replies.max(AcquireReply::token),
 				replies.longestQueue());
+	}
+
+	// Redisson's Redlock has another owner on each master
+	private static boolean isOneHolder(Collection<Busy> replies) {
+		return replies.stream().allMatch(Busy::isForeign) || replies.stream().map(Busy::owner).distinct().count() == 1;
 	}
 
 	/**
@@ -107,9 +115,10 @@ public final class Inspection {
 		LockHolder holder = holderOf(key, replies);
 		List<String> owners = found.values().stream().map(Busy::owner).toList();
 		beforeRemoval.accept(owners);
-		// a master counts even if the holder's own release has removed the lock first
-		QuorumCall call = new QuorumCall(this.quorum, (master, answer) -> master.breakLock(key, owners,
-				(removed) -> answer.accept((removed != null) ? removed || found.containsKey(master) : null)));
+		QuorumCall call = new QuorumCall(this.quorum, (master, hadLock) -> master.breakLock(key, owners, (removed) -> {
+			boolean releasedMeanwhile = removed == Answer.NO && found.containsKey(master);
+			hadLock.accept(releasedMeanwhile ? Answer.YES : removed);
+		}));
 		return call.allAnswered().thenApply((answered) -> {
 			if (!answered.hasMajorityAnswered()) {
 				throw new QuorumUnavailableException(

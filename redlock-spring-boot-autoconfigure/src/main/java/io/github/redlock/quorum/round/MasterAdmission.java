@@ -24,6 +24,7 @@ import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.NewMaster;
 import io.github.redlock.quorum.master.AcquireReply.NotAsked;
 import io.github.redlock.quorum.master.AcquireReply.Unknown;
+import io.github.redlock.quorum.master.Answer;
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.master.MasterStatus.Condition;
 import io.github.redlock.quorum.master.VotingRight;
@@ -130,7 +131,7 @@ final class MasterAdmission {
 	// retries sooner than the next poll would: the master grants nothing before
 	private static void admit(Quorum quorum, VotingRight right, NewMaster reply, Duration pause) {
 		right.admit(reply, (admitted) -> {
-			if (admitted == null && pause.compareTo(SETTLING) < 0) {
+			if (admitted == Answer.NONE && pause.compareTo(SETTLING) < 0) {
 				quorum.loop().schedule(() -> admit(quorum, right, reply, pause.multipliedBy(2)), pause);
 			}
 		});

@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
+import io.github.redlock.quorum.master.Answer;
 import io.github.redlock.quorum.master.Master;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Asks all masters a yes-or-no question at the same time. The call is decided as soon as
@@ -50,9 +50,9 @@ public final class QuorumCall {
 
 	/**
 	 * Ask all masters.
-	 * @param question asks one master; the answer is {@code null} if it is missing
+	 * @param question asks one master
 	 */
-	public QuorumCall(Quorum quorum, BiConsumer<Master, Consumer<@Nullable Boolean>> question) {
+	public QuorumCall(Quorum quorum, BiConsumer<Master, Consumer<Answer>> question) {
 		this.quorum = quorum;
 		this.pending.set(0, quorum.size());
 		for (Master master : quorum.masters()) {
@@ -60,13 +60,16 @@ public final class QuorumCall {
 		}
 	}
 
-	private void count(Master master, @Nullable Boolean answer) {
+	private void count(Master master, Answer answer) {
 		this.pending.clear(master.index());
-		if (answer != null) {
-			(answer ? this.yes : this.no).set(master.index());
+		if (answer == Answer.YES) {
+			this.yes.set(master.index());
 		}
-		if (Boolean.FALSE.equals(answer) && !isRefused()) {
-			this.onRefusal.accept(master);
+		else if (answer == Answer.NO) {
+			this.no.set(master.index());
+			if (!isRefused()) {
+				this.onRefusal.accept(master);
+			}
 		}
 		if (isAgreed()) {
 			this.agreed.complete(this);

@@ -39,6 +39,7 @@ import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.Reserved;
+import io.github.redlock.quorum.master.Answer;
 import io.github.redlock.quorum.master.ErrorReplyException;
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.LockRequest;
@@ -117,15 +118,15 @@ class RoundTests implements Clocks {
 
 	// the first master agrees, and the third one refuses after its timeout
 	private List<Integer> handledRefusals(boolean secondAgrees) {
-		List<Consumer<@Nullable Boolean>> answers = new ArrayList<>();
+		List<Consumer<Answer>> answers = new ArrayList<>();
 		Quorum three = quorum(Stream.generate(RecordingMaster::new).limit(3).toList());
 		QuorumCall call = new QuorumCall(three, (master, answer) -> answers.add(answer));
-		answers.get(0).accept(true);
-		answers.get(1).accept(secondAgrees);
-		answers.get(2).accept(null);
+		answers.get(0).accept(Answer.YES);
+		answers.get(1).accept(secondAgrees ? Answer.YES : Answer.NO);
+		answers.get(2).accept(Answer.NONE);
 		List<Integer> handled = new ArrayList<>();
 		call.handleRefusals((master) -> handled.add(master.index()));
-		answers.get(2).accept(false);
+		answers.get(2).accept(Answer.NO);
 		return handled;
 	}
 
