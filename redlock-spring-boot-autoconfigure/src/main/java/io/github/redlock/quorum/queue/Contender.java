@@ -237,7 +237,7 @@ public final class Contender {
 			// The estimate counts missing replies as free, so it awaits them or their
 			// timeouts. If the next round has begun by then, it can only cause an early
 			// one.
-			Runnable askWhenFree = () -> this.schedule.askWithin(replies.majorityFreeAfter());
+			Runnable askWhenFree = () -> this.schedule.shortenWaitTo(replies.majorityFreeAfter());
 			lost.holderResolved().thenRun(() -> this.caller.runOrFail(askWhenFree));
 		}
 		this.schedule.awaitTurn(longest, replies.masters(Granted.class::isInstance), replies.hasForeignHolder());
@@ -293,7 +293,7 @@ public final class Contender {
 		// a request in the message of the release would leave no gap for foreign clients
 		this.precedingRelease.thenRun(() -> {
 			if (this.rounds == 0) {
-				this.schedule.askWithin(Duration.ZERO);
+				this.schedule.shortenWaitTo(Duration.ZERO);
 			}
 		}).exceptionally(EventLoop::logFailure);
 	}

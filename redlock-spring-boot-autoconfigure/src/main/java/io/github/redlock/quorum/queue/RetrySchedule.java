@@ -125,7 +125,7 @@ final class RetrySchedule {
 	private void joined(Master master, @Nullable Integer ahead) {
 		if (ahead == null) {
 			// the master has failed, so it may announce nothing to this process
-			askWithin(this.quorum.nodeTimeout());
+			shortenWaitTo(this.quorum.nodeTimeout());
 		}
 		else {
 			announced(master, ahead);
@@ -157,7 +157,7 @@ final class RetrySchedule {
 	void announced(Master master, int ahead) {
 		this.onMayBeFree.run();
 		// the processes ahead may have crashed, or other masters may be down
-		askWithin(Durations.multiply(this.quorum.nodeTimeout(), ahead + 1));
+		shortenWaitTo(Durations.multiply(this.quorum.nodeTimeout(), ahead + 1));
 		if (ahead == 0) {
 			markReady(master);
 		}
@@ -172,15 +172,16 @@ final class RetrySchedule {
 		this.ready.set(master.index());
 		if (this.ready.cardinality() >= this.quorum.majority()) {
 			this.onMayBeFree.run();
-			askWithin(Duration.ZERO);
+			shortenWaitTo(Duration.ZERO);
 		}
 	}
 
 	/**
-	 * Limit the current or the next wait for a turn. With a limit of zero, the current
-	 * one ends within this call. A pause is not shortened.
+	 * Move the deadline closer. During a round, this shortens the wait for a turn that
+	 * follows it. A pause is never shortened.
+	 * @param limit the time from now; zero ends a current wait within this call
 	 */
-	void askWithin(Duration limit) {
+	void shortenWaitTo(Duration limit) {
 		if (limit.compareTo(untilDeadline()) <= 0) {
 			setDeadline(limit);
 			if (this.awaitingTurn) {
