@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * zero if they have none; the holder's own token may be smaller, so never fence with this
  * one
  * @param waiting the number of instances that wait for the lock; one that has crashed may
- * count for another 20 seconds, and callers behind a holder in their own instance do not
- * count
+ * count for another 20 seconds plus twice its node timeout, and callers behind a holder
+ * in their own instance do not count
  * @since 0.1.0
  */
 public record LockHolder(String key, @Nullable String instance, @Nullable Instant since, @Nullable Duration remaining,
