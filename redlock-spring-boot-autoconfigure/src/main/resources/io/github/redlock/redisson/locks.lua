@@ -82,6 +82,18 @@ local function voting(time)
     return string.find(info, 'state=online[^\n]*lag=%-?%d%D')
   end
 
+  -- Replaces the records of other primaries of the group, unless this one rejects writes. In a cluster, they move with the slot. It may
+  -- return to one of those primaries without some of its locks, and that one must then begin a new quarantine.
+  local function forget_other_primaries(member, recovery)
+    local voter, record = unpack(call('mget', member, recovery))
+    local quarantined_run = string.match(record or '', '%w+') or 'none'
+    local other_in_quarantine = quarantined_run ~= 'none' and not string.find(info, 'master_replid:' .. quarantined_run, 1, true)
+    -- in this order, since a master without both keys counts as new
+    if (voter or other_in_quarantine) and redis.pcall('set', recovery, 'none 0 0 ').ok then
+      call('del', member)
+    end
+  end
+
   -- Decides about a run of the server that does not vote yet. Returns the reply to an acquisition, or nil if the run votes from now on.
   -- An inspection has a lease of 0 ms.
   local function admit_or_quarantine(lease, member, recovery, blank)
@@ -137,7 +149,8 @@ local function voting(time)
     end
     -- the fields of redlock:recovery are described at the top
     local quarantined_run, own_end, step, stored_end = string.match(record or '', '(%w+) (%d+) ?(%-?%d*) ?(%d*)')
-    if quarantined_run ~= run then
+    local other_primary_has_voted = group and voter
+    if quarantined_run ~= run or other_primary_has_voted then
       own_end = begin_quarantine(own_end)
       step, stored_end = quarantined_run == 'none' and step or '0', ''
     end
@@ -164,6 +177,9 @@ local function voting(time)
     local prefix = string.match(member, '(.*)member')
     if group and string.find(info, 'role:slave', 1, true) then
       return '!READONLY The server has become a replica.'
+    end
+    if group and not admitted then
+      forget_other_primaries(member, prefix .. 'recovery')
     end
     if group and not is_followed() and call('exists', member, prefix .. 'recovery') > 0 then
       return 'unreplicated'

@@ -184,6 +184,26 @@ class ClusterTests {
 		next.close();
 	}
 
+	// the other shard may have lost locks in a failover, although it has never voted
+	@Test
+	void slotThatReturnsToItsFormerShardStartsAQuarantine() {
+		instance().lock("votes").waitFor(LONG).acquire().close();
+		closeInstances();
+		RedisMaster former = cluster.owner();
+		try (RedissonMasters masters = connectWithoutPolling()) {
+			cluster.moveSlot();
+			assertThat(firstReply(masters)).isInstanceOf(AcquireReply.Recovering.class);
+			cluster.moveSlotTo(former);
+			assertThat(firstReply(masters)).isInstanceOf(AcquireReply.Recovering.class);
+		}
+	}
+
+	private static AcquireReply firstReply(RedissonMasters masters) {
+		return await().atMost(LONG)
+			.ignoreExceptions()
+			.until(() -> masters.nodes().get(0).inspect("key").toCompletableFuture().join().reply(), (reply) -> true);
+	}
+
 	@Test
 	@Tag("long")
 	void subscriptionsReceiveReleasesOfTheNewShardAndFollowTheCommandsThere() {

@@ -125,11 +125,15 @@ final class RedisCluster implements AutoCloseable {
 	 */
 	void moveSlot() {
 		RedisMaster source = owner();
-		RedisMaster target = running().stream()
+		moveSlotTo(running().stream()
 			.filter((node) -> node != source
 					&& MasterProbe.of(node).command("INFO", "replication").contains("role:master"))
 			.findFirst()
-			.orElseThrow();
+			.orElseThrow());
+	}
+
+	void moveSlotTo(RedisMaster target) {
+		RedisMaster source = owner();
 		String slot = MasterProbe.of(source).command("CLUSTER", "KEYSLOT", "{redlock}").substring(1);
 		MasterProbe.of(target).command("CLUSTER", "SETSLOT", slot, "IMPORTING", id(source));
 		MasterProbe.of(source).command("CLUSTER", "SETSLOT", slot, "MIGRATING", id(target));

@@ -1,0 +1,128 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.redisson;
+
+import java.time.Duration;
+import java.util.List;
+
+import io.github.redlock.autoconfigure.MasterProbe;
+import io.github.redlock.quorum.master.AcquireReply;
+import io.github.redlock.quorum.master.AcquireReply.Recovering;
+import io.github.redlock.quorum.master.AcquireReply.Unreplicated;
+import io.github.redlock.quorum.master.LockNode;
+import io.github.redlock.test.RedisMasters;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Tests for the primary of a group that finds the records of another one. In a cluster,
+ * they move with the slot, which may return to that primary after it has lost locks.
+ */
+class FormerPrimaryTests {
+
+	private static final Duration QUARANTINE = Duration.ofMinutes(1);
+
+	private static final Duration LONG = Duration.ofSeconds(30);
+
+	private final RedisMasters servers = RedisMasters.start(2, "repl-diskless-sync yes", "repl-diskless-sync-delay 0");
+
+	private final MasterProbe primary = MasterProbe.of(this.servers.get(0));
+
+	private final RedissonMasters masters = new RedissonMasters(
+			List.of(new MasterAddress("group", List.of(this.servers.get(0).address()), Topology.REPLICATED, null,
+					() -> new MasterCredentials(null, null), 0, null)),
+			new RedissonSettings("lock:", LONG, LONG, QUARANTINE, LONG, false, "test"));
+
+	private final LockNode node = this.masters.nodes().get(0);
+
+	@BeforeEach
+	void revokeAdmission() {
+		this.primary.command("DEL", "redlock:member");
+	}
+
+	@AfterEach
+	void close() {
+		this.masters.close();
+		this.servers.close();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "redlock:member, former", "redlock:recovery, former 1 0" })
+	void primaryWithoutAReplicaRemovesThem(String key, String record) {
+		this.primary.command("SET", key, record);
+		assertThat(inspect()).isInstanceOf(Unreplicated.class);
+		assertThat(this.primary.command("GET", key)).doesNotContain("former");
+		addReplica();
+		assertWholeQuarantineIsLeft();
+	}
+
+	@Test
+	void earlierQuarantineDoesNotCountIfAnotherPrimaryHasVotedSince() {
+		returnAfterAnEarlierQuarantine();
+		assertWholeQuarantineIsLeft();
+	}
+
+	@Test
+	void primaryThatRejectsWritesDoesNotCountItsEarlierQuarantineEither() {
+		returnAfterAnEarlierQuarantine();
+		this.primary.command("CONFIG", "SET", "min-replicas-to-write", "2");
+		assertWholeQuarantineIsLeft();
+		this.primary.command("CONFIG", "SET", "min-replicas-to-write", "0");
+		assertWholeQuarantineIsLeft();
+	}
+
+	@Test
+	void ownQuarantineDoesNotBeginAgain() {
+		addReplica();
+		this.primary.command("SET", "redlock:recovery", expiredQuarantine());
+		assertThat(inspect()).isInstanceOf(AcquireReply.Granted.class);
+	}
+
+	private void returnAfterAnEarlierQuarantine() {
+		addReplica();
+		this.primary.command("MSET", "redlock:member", "former", "redlock:recovery", expiredQuarantine());
+	}
+
+	private String expiredQuarantine() {
+		return this.primary.command("INFO", "replication").replaceAll("(?s).*master_replid:(\\w+).*", "$1 1 0");
+	}
+
+	private void addReplica() {
+		MasterProbe.of(this.servers.get(1))
+			.command("REPLICAOF", "127.0.0.1", Integer.toString(this.servers.get(0).port()));
+		await().atMost(LONG).until(() -> this.primary.command("INFO", "replication").contains("state=online"));
+	}
+
+	private void assertWholeQuarantineIsLeft() {
+		assertThat(inspect()).isInstanceOfSatisfying(Recovering.class,
+				(reply) -> assertThat(reply.remaining()).isEqualTo(QUARANTINE));
+	}
+
+	// the client reconnects if no replica follows the primary
+	private AcquireReply inspect() {
+		return await().atMost(LONG)
+			.ignoreExceptions()
+			.until(() -> this.node.inspect("key").toCompletableFuture().join().reply(), (reply) -> true);
+	}
+
+}
