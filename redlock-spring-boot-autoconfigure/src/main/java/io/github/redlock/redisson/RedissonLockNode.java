@@ -99,6 +99,8 @@ final class RedissonLockNode implements LockNode {
 
 	private final ReplyOrder replyOrder = new ReplyOrder();
 
+	private final MigrationWatch migrations;
+
 	/**
 	 * Collects the operations while {@link #batch} runs on the event loop. Other threads
 	 * may call this node meanwhile, and send theirs alone.
@@ -109,6 +111,7 @@ final class RedissonLockNode implements LockNode {
 		this.connection = connection;
 		this.keys = LockKeys.of(settings.keyPrefix(), connection.isShard());
 		this.subscriptions = new Subscriptions(connection);
+		this.migrations = new MigrationWatch(settings.quarantine());
 		this.membership = this.keys.membership();
 		this.tokenRetention = LockOperation.millis(settings.tokenRetention());
 		this.quarantine = millis(settings.quarantine());
@@ -188,6 +191,7 @@ final class RedissonLockNode implements LockNode {
 	 */
 	private Throwable failed(Throwable failure) {
 		Throwable cause = Futures.unwrap(failure);
+		this.migrations.observe(cause);
 		if (ServerError.isMisdirected(cause)) {
 			this.connection.reconnectToPrimary();
 		}
@@ -335,8 +339,8 @@ final class RedissonLockNode implements LockNode {
 			scriptKeys.add(this.membership.get(0));
 			scriptKeys.add(this.membership.get(this.membership.size() - 1));
 		}
-		List<String> arguments = call.onlyReleases() ? List.of(call.encode()) : List.of(call.encode(),
-				this.instanceName, this.constantSettings + (this.known ? " 1 " : " 0 ") + time);
+		List<String> arguments = call.onlyReleases() ? List.of(call.encode())
+				: List.of(call.encode(), this.instanceName, votingArgument(time));
 		AtomicReference<LockScript.Sender> used = new AtomicReference<>();
 		exchange((sender) -> {
 			used.set(sender);
@@ -354,6 +358,11 @@ final class RedissonLockNode implements LockNode {
 				call.fail(ex);
 			}
 		});
+	}
+
+	private String votingArgument(long agreedTime) {
+		boolean migrated = this.connection.isShard() && this.migrations.hasSeenRecentMigration();
+		return this.constantSettings + (this.known ? " 1 " : " 0 ") + agreedTime + (migrated ? " migrated" : "");
 	}
 
 	// the user may lack the permission for the keys of a single operation

@@ -27,6 +27,7 @@
 --   the quarantine in ms, and that of a master that was restarted with its data
 --   whether the caller has known this master before (1 or 0)
 --   the time on which the masters agree, or 0 if the caller does not know it
+--   'migrated' if the caller has recently seen the cluster migrate the slot; the migration may have been cancelled
 -- Returns the time of this master if any operation is an acquisition, or else 0. Then one line for each operation: its reply, or
 -- '!' and the text of its error. Redis sends a string faster than an array.
 --
@@ -59,6 +60,7 @@ local function voting(time)
   local info
   local run_field, quarantine, quarantine_after_restart, known, agreed_time = string.match(ARGV[3], '(%S+) (%d+) (%d+) (%d) (%d+)')
   local group = run_field ~= 'run_id'
+  local shard = string.find(KEYS[#KEYS], 'redlock:{', 1, true) == 1
 
   -- Returns whether this run of the server may vote. If so, a single server stores its replication id, as a shortcut for later calls.
   local function is_member()
@@ -82,15 +84,19 @@ local function voting(time)
     return string.find(info, 'state=online[^\n]*lag=%-?%d%D')
   end
 
-  -- Replaces the records of other primaries of the group, unless this one rejects writes. In a cluster, they move with the slot. It may
-  -- return to one of those primaries without some of its locks, and that one must then begin a new quarantine.
-  local function forget_other_primaries(member, recovery)
+  -- Removes the right to vote, and the quarantine of another primary, unless the server rejects writes. These records move with the slot
+  -- of a cluster. They must not apply if the slot returns to a primary, or stays there, without some of its locks.
+  local function reset_membership(member, recovery)
     local voter, record = unpack(call('mget', member, recovery))
     local quarantined_run = string.match(record or '', '%w+') or 'none'
     local other_in_quarantine = quarantined_run ~= 'none' and not string.find(info, 'master_replid:' .. quarantined_run, 1, true)
-    -- in this order, since a master without both keys counts as new
-    if (voter or other_in_quarantine) and redis.pcall('set', recovery, 'none 0 0 ').ok then
-      call('del', member)
+    if voter or other_in_quarantine then
+      -- deletes nothing, but a master whose memory is full then accepts further writes
+      redis.pcall('del', KEYS[#KEYS])
+      -- in this order, since a master without both keys counts as new
+      if redis.pcall('set', recovery, 'none 0 0 ').ok then
+        call('del', member)
+      end
     end
   end
 
@@ -149,8 +155,8 @@ local function voting(time)
     end
     -- the fields of redlock:recovery are described at the top
     local quarantined_run, own_end, step, stored_end = string.match(record or '', '(%w+) (%d+) ?(%-?%d*) ?(%d*)')
-    local other_primary_has_voted = group and voter
-    if quarantined_run ~= run or other_primary_has_voted then
+    local reset_has_failed = shard and voter
+    if quarantined_run ~= run or reset_has_failed then
       own_end = begin_quarantine(own_end)
       step, stored_end = quarantined_run == 'none' and step or '0', ''
     end
@@ -178,8 +184,9 @@ local function voting(time)
     if group and string.find(info, 'role:slave', 1, true) then
       return '!READONLY The server has become a replica.'
     end
-    if group and not admitted then
-      forget_other_primaries(member, prefix .. 'recovery')
+    if shard and (not admitted or string.find(ARGV[3], 'migrated', 1, true)) then
+      admitted = false
+      reset_membership(member, prefix .. 'recovery')
     end
     if group and not is_followed() and call('exists', member, prefix .. 'recovery') > 0 then
       return 'unreplicated'

@@ -184,6 +184,23 @@ class ClusterTests {
 		next.close();
 	}
 
+	@Test
+	void cancelledMigrationStartsOneQuarantineAndPreservesExclusion() {
+		RedLockClient one = instance();
+		RedLockClient other = instance();
+		awaitQuorum().until(() -> other.inspect("cancelled").isEmpty());
+		Lease lease = one.lock("cancelled").waitFor(LONG).acquire();
+		cluster.loseInCancelledMigration("lock:{redlock}:cancelled",
+				() -> assertThatExceptionOfType(QuorumUnavailableException.class)
+					.isThrownBy(() -> other.inspect("cancelled")));
+		long cancelled = System.nanoTime();
+		Lease next = other.lock("cancelled").waitFor(LONG).acquire();
+		assertThat(lease.isValid()).isFalse();
+		assertThat(Duration.ofNanos(System.nanoTime() - cancelled)).isBetween(QUARANTINE.minusMillis(500),
+				QUARANTINE.multipliedBy(2));
+		next.close();
+	}
+
 	// the other shard may have lost locks in a failover, although it has never voted
 	@Test
 	void slotThatReturnsToItsFormerShardStartsAQuarantine() {

@@ -124,25 +124,57 @@ final class RedisCluster implements AutoCloseable {
 	 * Move the slot of the locks to another shard.
 	 */
 	void moveSlot() {
-		RedisMaster source = owner();
-		moveSlotTo(running().stream()
-			.filter((node) -> node != source
+		moveSlotTo(primaryOtherThan(owner()));
+	}
+
+	private RedisMaster primaryOtherThan(RedisMaster excluded) {
+		return running().stream()
+			.filter((node) -> node != excluded
 					&& MasterProbe.of(node).command("INFO", "replication").contains("role:master"))
 			.findFirst()
-			.orElseThrow());
+			.orElseThrow();
+	}
+
+	/**
+	 * Move one key to another shard, where it is lost, and then cancel the migration.
+	 * @param key the key
+	 * @param beforeCancellation runs while the migration is in progress
+	 */
+	void loseInCancelledMigration(String key, Runnable beforeCancellation) {
+		RedisMaster source = owner();
+		RedisMaster target = primaryOtherThan(source);
+		String slot = beginMigration(source, target);
+		migrate(key, source, target);
+		MasterProbe.of(target).command("FLUSHALL");
+		try {
+			beforeCancellation.run();
+		}
+		finally {
+			Stream.of(source, target)
+				.forEach((node) -> MasterProbe.of(node).command("CLUSTER", "SETSLOT", slot, "STABLE"));
+		}
+	}
+
+	private static String beginMigration(RedisMaster source, RedisMaster target) {
+		String slot = MasterProbe.of(source).command("CLUSTER", "KEYSLOT", "{redlock}").substring(1);
+		MasterProbe.of(target).command("CLUSTER", "SETSLOT", slot, "IMPORTING", id(source));
+		MasterProbe.of(source).command("CLUSTER", "SETSLOT", slot, "MIGRATING", id(target));
+		return slot;
+	}
+
+	private static void migrate(String key, RedisMaster source, RedisMaster target) {
+		MasterProbe.of(source)
+			.command("MIGRATE", "127.0.0.1", Integer.toString(target.port()), key, "0", "1000", "REPLACE");
 	}
 
 	void moveSlotTo(RedisMaster target) {
 		RedisMaster source = owner();
-		String slot = MasterProbe.of(source).command("CLUSTER", "KEYSLOT", "{redlock}").substring(1);
-		MasterProbe.of(target).command("CLUSTER", "SETSLOT", slot, "IMPORTING", id(source));
-		MasterProbe.of(source).command("CLUSTER", "SETSLOT", slot, "MIGRATING", id(target));
-		String port = Integer.toString(target.port());
+		String slot = beginMigration(source, target);
 		// a random key of this server belongs to the slot, since nobody else uses the
 		// cluster
 		String key = MasterProbe.of(source).command("RANDOMKEY");
 		while (!key.isEmpty() && !key.equals("$-1") && !key.equals("null")) {
-			MasterProbe.of(source).command("MIGRATE", "127.0.0.1", port, key, "0", "1000", "REPLACE");
+			migrate(key, source, target);
 			key = MasterProbe.of(source).command("RANDOMKEY");
 		}
 		for (RedisMaster node : running()) {

@@ -18,15 +18,16 @@ package io.github.redlock.redisson;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.github.redlock.autoconfigure.MasterProbe;
 import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.Recovering;
 import io.github.redlock.quorum.master.AcquireReply.Unreplicated;
-import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.test.RedisMasters;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,29 +36,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests for the primary of a group that finds the records of another one. In a cluster,
- * they move with the slot, which may return to that primary after it has lost locks.
+ * Tests for the primary of a shard that finds the records of another one. They move with
+ * the slot, which may return to that primary after it has lost locks.
  */
+@Tag("slow")
 class FormerPrimaryTests {
 
 	private static final Duration QUARANTINE = Duration.ofMinutes(1);
 
 	private static final Duration LONG = Duration.ofSeconds(30);
 
-	private final RedisMasters servers = RedisMasters.start(2, "repl-diskless-sync yes", "repl-diskless-sync-delay 0");
+	private static final String MEMBER = "redlock:{redlock}:member";
+
+	private static final String RECOVERY = "redlock:{redlock}:recovery";
+
+	private final RedisMasters servers = RedisMasters.start(2, "cluster-enabled yes", "cluster-announce-ip 127.0.0.1",
+			"repl-diskless-sync yes", "repl-diskless-sync-delay 0");
 
 	private final MasterProbe primary = MasterProbe.of(this.servers.get(0));
 
-	private final RedissonMasters masters = new RedissonMasters(
-			List.of(new MasterAddress("group", List.of(this.servers.get(0).address()), Topology.REPLICATED, null,
-					() -> new MasterCredentials(null, null), 0, null)),
-			new RedissonSettings("lock:", LONG, LONG, QUARANTINE, LONG, false, "test"));
+	private final RedissonMasters masters;
 
-	private final LockNode node = this.masters.nodes().get(0);
-
-	@BeforeEach
-	void revokeAdmission() {
-		this.primary.command("DEL", "redlock:member");
+	FormerPrimaryTests() {
+		Stream<String> slots = IntStream.range(0, 16_384).mapToObj(Integer::toString);
+		this.primary.command(Stream.concat(Stream.of("CLUSTER", "ADDSLOTS"), slots).toArray(String[]::new));
+		await().atMost(LONG).until(() -> this.primary.command("CLUSTER", "INFO").contains("cluster_state:ok"));
+		this.masters = new RedissonMasters(
+				List.of(new MasterAddress("cluster", List.of(this.servers.get(0).address()), Topology.CLUSTER, null,
+						() -> new MasterCredentials(null, null), 0, null)),
+				new RedissonSettings("lock:", LONG, LONG, QUARANTINE, LONG, false, "test"));
 	}
 
 	@AfterEach
@@ -67,13 +74,22 @@ class FormerPrimaryTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "redlock:member, former", "redlock:recovery, former 1 0" })
+	@CsvSource({ MEMBER + ", former", RECOVERY + ", former 1 0" })
 	void primaryWithoutAReplicaRemovesThem(String key, String record) {
 		this.primary.command("SET", key, record);
 		assertThat(inspect()).isInstanceOf(Unreplicated.class);
 		assertThat(this.primary.command("GET", key)).doesNotContain("former");
 		addReplica();
 		assertWholeQuarantineIsLeft();
+	}
+
+	@Test
+	void primaryWhoseMemoryIsFullRemovesThem() {
+		this.primary.command("SET", MEMBER, "former");
+		this.primary.command("CONFIG", "SET", "maxmemory", "1");
+		inspect();
+		assertThat(this.primary.command("EXISTS", MEMBER)).isEqualTo(":0");
+		assertThat(this.primary.command("EXISTS", RECOVERY)).isEqualTo(":1");
 	}
 
 	@Test
@@ -94,13 +110,13 @@ class FormerPrimaryTests {
 	@Test
 	void ownQuarantineDoesNotBeginAgain() {
 		addReplica();
-		this.primary.command("SET", "redlock:recovery", expiredQuarantine());
+		this.primary.command("SET", RECOVERY, expiredQuarantine());
 		assertThat(inspect()).isInstanceOf(AcquireReply.Granted.class);
 	}
 
 	private void returnAfterAnEarlierQuarantine() {
 		addReplica();
-		this.primary.command("MSET", "redlock:member", "former", "redlock:recovery", expiredQuarantine());
+		this.primary.command("MSET", MEMBER, "former", RECOVERY, expiredQuarantine());
 	}
 
 	private String expiredQuarantine() {
@@ -108,8 +124,10 @@ class FormerPrimaryTests {
 	}
 
 	private void addReplica() {
-		MasterProbe.of(this.servers.get(1))
-			.command("REPLICAOF", "127.0.0.1", Integer.toString(this.servers.get(0).port()));
+		MasterProbe replica = MasterProbe.of(this.servers.get(1));
+		replica.command("CLUSTER", "MEET", "127.0.0.1", Integer.toString(this.servers.get(0).port()));
+		String id = this.primary.command("CLUSTER", "MYID");
+		await().atMost(LONG).until(() -> replica.command("CLUSTER", "REPLICATE", id).equals("+OK"));
 		await().atMost(LONG).until(() -> this.primary.command("INFO", "replication").contains("state=online"));
 	}
 
@@ -122,7 +140,8 @@ class FormerPrimaryTests {
 	private AcquireReply inspect() {
 		return await().atMost(LONG)
 			.ignoreExceptions()
-			.until(() -> this.node.inspect("key").toCompletableFuture().join().reply(), (reply) -> true);
+			.until(() -> this.masters.nodes().get(0).inspect("key").toCompletableFuture().join().reply(),
+					(reply) -> true);
 	}
 
 }
