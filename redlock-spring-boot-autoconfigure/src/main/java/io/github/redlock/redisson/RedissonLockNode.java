@@ -189,7 +189,7 @@ final class RedissonLockNode implements LockNode {
 	 * Handle the failure of a command.
 	 * @return the failure to report, which does not contain the command
 	 */
-	private Throwable failed(Throwable failure) {
+	private Throwable handleFailure(Throwable failure) {
 		Throwable cause = Futures.unwrap(failure);
 		this.migrations.observe(cause);
 		if (ServerError.isMisdirected(cause)) {
@@ -351,7 +351,7 @@ final class RedissonLockNode implements LockNode {
 					executed(call, lines, Objects.requireNonNull(used.get()));
 				}
 				else {
-					rejected(call, time, failed(failure));
+					rejected(call, time, handleFailure(failure));
 				}
 			}
 			catch (RuntimeException | Error ex) {
@@ -361,8 +361,9 @@ final class RedissonLockNode implements LockNode {
 	}
 
 	private String votingArgument(long agreedTime) {
-		boolean migrated = this.connection.isShard() && this.migrations.hasSeenRecentMigration();
-		return this.constantSettings + (this.known ? " 1 " : " 0 ") + agreedTime + (migrated ? " migrated" : "");
+		boolean migrationSeen = this.connection.isShard() && this.migrations.hasSeenRecentMigration();
+		return this.constantSettings + (this.known ? " 1 " : " 0 ") + agreedTime
+				+ (migrationSeen ? " migration_seen" : "");
 	}
 
 	// the user may lack the permission for the keys of a single operation
@@ -394,7 +395,7 @@ final class RedissonLockNode implements LockNode {
 						answered(call, answer);
 					}
 					else {
-						call.fail(failed(failure));
+						call.fail(handleFailure(failure));
 					}
 				});
 	}
@@ -414,7 +415,7 @@ final class RedissonLockNode implements LockNode {
 		Supplier<CompletionStage<R>> command = () -> exchange(
 				(sender) -> script.<R>evaluate(sender, scriptKeys, List.of(arguments))
 					.thenCompose((reply) -> inOrder(sender, reply)))
-			.exceptionallyCompose((failure) -> CompletableFuture.failedStage(failed(failure)));
+			.exceptionallyCompose((failure) -> CompletableFuture.failedStage(handleFailure(failure)));
 		ScriptCall call = batchOfCurrentThread();
 		return (call != null) ? call.thenSend(command) : command.get();
 	}

@@ -21,9 +21,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.github.redlock.quorum.master.ErrorReplyException;
+import org.redisson.client.RedisAskException;
 import org.redisson.client.RedisMovedException;
 import org.redisson.client.RedisOutOfMemoryException;
-import org.redisson.client.RedisRedirectException;
 
 /**
  * Extracts the text of a server's error reply, and adds advice for the operator.
@@ -54,7 +54,10 @@ final class ServerError {
 	 * @return the original text of the server
 	 */
 	static String text(Throwable failure) {
-		if (failure instanceof RedisRedirectException) {
+		if (failure instanceof RedisAskException) {
+			return "ASK: the cluster is moving the locks to another shard";
+		}
+		if (failure instanceof RedisMovedException) {
 			return "MOVED: another shard of the cluster has the locks";
 		}
 		String text = String.valueOf(failure.getMessage());

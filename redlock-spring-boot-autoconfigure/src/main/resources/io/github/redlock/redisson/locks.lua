@@ -27,11 +27,12 @@
 --   the quarantine in ms, and that of a master that was restarted with its data
 --   whether the caller has known this master before (1 or 0)
 --   the time on which the masters agree, or 0 if the caller does not know it
---   'migrated' if the caller has recently seen the cluster migrate the slot; the migration may have been cancelled
+--   'migration_seen' if the caller has recently seen the cluster migrate the slot; a primary that votes then begins a quarantine
 -- Returns the time of this master if any operation is an acquisition, or else 0. Then one line for each operation: its reply, or
 -- '!' and the text of its error. Redis sends a string faster than an array.
 --
--- In a cluster, all keys are on the same shard, since all of them contain the same hash tag.
+-- In a cluster, all keys are on the same shard, since all of them contain the same hash tag. A shard never stores redlock:replication, so
+-- the cluster rejects all calls with that key while the slot migrates.
 -- Redis converts numbers to text slowly. So constants are strings, and a number that is already a string is used as it is.
 -- With each call of the script, Redis allocates its functions anew, and each outer variable that they use. That would slow down every
 -- lock, so most functions are in three groups that are created on demand:
@@ -59,8 +60,10 @@ local function voting(time)
   local call = redis.call
   local info
   local run_field, quarantine, quarantine_after_restart, known, agreed_time = string.match(ARGV[3], '(%S+) (%d+) (%d+) (%d) (%d+)')
+  -- a group is a primary with replicas; each shard of a cluster is one, and its keys contain a hash tag
   local group = run_field ~= 'run_id'
   local shard = string.find(KEYS[#KEYS], 'redlock:{', 1, true) == 1
+  local QUARANTINE_NOT_BEGUN = 'none 0 0'
 
   -- Returns whether this run of the server may vote. If so, a single server stores its replication id, as a shortcut for later calls.
   local function is_member()
@@ -84,17 +87,17 @@ local function voting(time)
     return string.find(info, 'state=online[^\n]*lag=%-?%d%D')
   end
 
-  -- Removes the right to vote, and the quarantine of another primary, unless the server rejects writes. These records move with the slot
-  -- of a cluster. They must not apply if the slot returns to a primary, or stays there, without some of its locks.
+  -- Forgets who has voted on a shard, and the quarantine of another primary, so that this one needs its own. The records move with the
+  -- slot, so they would otherwise apply again if it returns without some of its locks. Has no effect if the server rejects writes.
   local function reset_membership(member, recovery)
     local voter, record = unpack(call('mget', member, recovery))
     local quarantined_run = string.match(record or '', '%w+') or 'none'
     local other_in_quarantine = quarantined_run ~= 'none' and not string.find(info, 'master_replid:' .. quarantined_run, 1, true)
     if voter or other_in_quarantine then
-      -- deletes nothing, but a master whose memory is full then accepts further writes
+      -- if the memory is full, a script may only write once it has written; deleting this absent key counts
       redis.pcall('del', KEYS[#KEYS])
       -- in this order, since a master without both keys counts as new
-      if redis.pcall('set', recovery, 'none 0 0 ').ok then
+      if redis.pcall('set', recovery, QUARANTINE_NOT_BEGUN).ok then
         call('del', member)
       end
     end
@@ -155,8 +158,7 @@ local function voting(time)
     end
     -- the fields of redlock:recovery are described at the top
     local quarantined_run, own_end, step, stored_end = string.match(record or '', '(%w+) (%d+) ?(%-?%d*) ?(%d*)')
-    local reset_has_failed = shard and voter
-    if quarantined_run ~= run or reset_has_failed then
+    if quarantined_run ~= run then
       own_end = begin_quarantine(own_end)
       step, stored_end = quarantined_run == 'none' and step or '0', ''
     end
@@ -174,7 +176,10 @@ local function voting(time)
     if left > 0 then
       return string.format('recovering %.0f %.0f', math.ceil(left / 1000), tonumber(step) or 0)
     end
-    redis.pcall('set', member, run)
+    -- a migration may take the member away from a shard, whose quarantine must then not count again
+    if redis.pcall('set', member, run).ok and shard then
+      call('set', recovery, QUARANTINE_NOT_BEGUN)
+    end
   end
 
   -- Returns why this master does not vote, as the reply to an acquisition, or nil if it does.
@@ -184,7 +189,8 @@ local function voting(time)
     if group and string.find(info, 'role:slave', 1, true) then
       return '!READONLY The server has become a replica.'
     end
-    if shard and (not admitted or string.find(ARGV[3], 'migrated', 1, true)) then
+    -- the slot may have come from another shard, or its migration may have been cancelled
+    if shard and (not admitted or string.find(ARGV[3], 'migration_seen', 1, true)) then
       admitted = false
       reset_membership(member, prefix .. 'recovery')
     end

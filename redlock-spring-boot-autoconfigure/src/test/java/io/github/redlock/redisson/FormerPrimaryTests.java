@@ -94,13 +94,15 @@ class FormerPrimaryTests {
 
 	@Test
 	void earlierQuarantineDoesNotCountIfAnotherPrimaryHasVotedSince() {
-		returnAfterAnEarlierQuarantine();
+		addReplica();
+		this.primary.command("MSET", MEMBER, "former", RECOVERY, expiredQuarantine());
 		assertWholeQuarantineIsLeft();
 	}
 
 	@Test
-	void primaryThatRejectsWritesDoesNotCountItsEarlierQuarantineEither() {
-		returnAfterAnEarlierQuarantine();
+	void primaryThatRejectsWritesReportsAQuarantine() {
+		addReplica();
+		this.primary.command("SET", MEMBER, "former");
 		this.primary.command("CONFIG", "SET", "min-replicas-to-write", "2");
 		assertWholeQuarantineIsLeft();
 		this.primary.command("CONFIG", "SET", "min-replicas-to-write", "0");
@@ -108,15 +110,14 @@ class FormerPrimaryTests {
 	}
 
 	@Test
-	void ownQuarantineDoesNotBeginAgain() {
+	void quarantineCountsOnlyOnce() {
 		addReplica();
 		this.primary.command("SET", RECOVERY, expiredQuarantine());
 		assertThat(inspect()).isInstanceOf(AcquireReply.Granted.class);
-	}
-
-	private void returnAfterAnEarlierQuarantine() {
-		addReplica();
-		this.primary.command("MSET", MEMBER, "former", RECOVERY, expiredQuarantine());
+		assertThat(inspect()).isInstanceOf(AcquireReply.Granted.class);
+		// as in a migration that is cancelled after this key has moved
+		this.primary.command("DEL", MEMBER);
+		assertWholeQuarantineIsLeft();
 	}
 
 	private String expiredQuarantine() {
