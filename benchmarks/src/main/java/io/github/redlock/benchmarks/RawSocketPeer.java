@@ -71,10 +71,11 @@ final class RawSocketPeer extends ScriptPeer {
 
 	@Override
 	String load(String text) throws IOException, NoSuchAlgorithmException {
-		byte[] digest = MessageDigest.getInstance("SHA-1").digest(text.getBytes(StandardCharsets.UTF_8));
-		String hex = HexFormat.of().formatHex(digest);
-		encode(this.command, "SCRIPT", "LOAD", text);
-		ask((connection) -> this.command, "$40\r\n" + hex + "\r\n", this.connections.size());
+		byte[] script = text.getBytes(StandardCharsets.UTF_8);
+		String hex = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(script));
+		ByteBuffer load = ByteBuffer.allocate(script.length + Connection.BUFFER_SIZE);
+		encode(load, "SCRIPT", "LOAD", text);
+		ask((connection) -> load, "$40\r\n" + hex + "\r\n", this.connections.size());
 		return hex;
 	}
 
