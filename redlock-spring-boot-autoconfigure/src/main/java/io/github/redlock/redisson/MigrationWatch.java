@@ -18,6 +18,7 @@ package io.github.redlock.redisson;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 import org.redisson.client.RedisAskException;
 import org.redisson.client.RedisTryAgainException;
@@ -26,21 +27,28 @@ import org.redisson.client.RedisTryAgainException;
  * Remembers that a cluster was seen to migrate the slot of the locks. If the migration is
  * cancelled, the shard lacks the locks that have moved, and cannot notice that itself. So
  * this process reports the migration with its requests, and a primary that still votes
- * begins a quarantine. Thread-safe.
+ * begins a quarantine.
+ * <p>
+ * The reports continue until all earlier leases have expired, since a primary that
+ * rejects writes cannot store a quarantine. They end before that quarantine does, or they
+ * would begin another one. Thread-safe.
  */
 final class MigrationWatch {
 
-	/**
-	 * Half a quarantine. A report must not outlast the quarantine that follows the
-	 * migration, or it would begin another one.
-	 */
+	/** By default, the quarantine of a shard exceeds the longest lease by this much. */
+	private static final Duration MARGIN = Duration.ofSeconds(10);
+
+	private final LongSupplier nanoTime;
+
 	private final long reportNanos;
 
 	private volatile long reportUntil;
 
-	MigrationWatch(Duration quarantine) {
-		this.reportNanos = TimeUnit.NANOSECONDS.convert(quarantine) / 2;
-		this.reportUntil = System.nanoTime();
+	MigrationWatch(Duration quarantine, LongSupplier nanoTime) {
+		long quarantineNanos = TimeUnit.NANOSECONDS.convert(quarantine);
+		this.nanoTime = nanoTime;
+		this.reportNanos = quarantineNanos - Math.min(MARGIN.toNanos(), quarantineNanos / 2);
+		this.reportUntil = nanoTime.getAsLong();
 	}
 
 	/**
@@ -48,12 +56,12 @@ final class MigrationWatch {
 	 */
 	void observe(Throwable failure) {
 		if (failure instanceof RedisAskException || failure instanceof RedisTryAgainException) {
-			this.reportUntil = System.nanoTime() + this.reportNanos;
+			this.reportUntil = this.nanoTime.getAsLong() + this.reportNanos;
 		}
 	}
 
 	boolean hasSeenRecentMigration() {
-		return System.nanoTime() - this.reportUntil < 0;
+		return this.nanoTime.getAsLong() - this.reportUntil < 0;
 	}
 
 }

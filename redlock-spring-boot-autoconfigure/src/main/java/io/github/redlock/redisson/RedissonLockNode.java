@@ -111,7 +111,7 @@ final class RedissonLockNode implements LockNode {
 		this.connection = connection;
 		this.keys = LockKeys.of(settings.keyPrefix(), connection.isShard());
 		this.subscriptions = new Subscriptions(connection);
-		this.migrations = new MigrationWatch(settings.quarantine());
+		this.migrations = new MigrationWatch(settings.quarantine(), System::nanoTime);
 		this.membership = this.keys.membership();
 		this.tokenRetention = LockOperation.millis(settings.tokenRetention());
 		this.quarantine = millis(settings.quarantine());
@@ -361,9 +361,8 @@ final class RedissonLockNode implements LockNode {
 	}
 
 	private String votingArgument(long agreedTime) {
-		boolean migrationSeen = this.connection.isShard() && this.migrations.hasSeenRecentMigration();
 		return this.constantSettings + (this.known ? " 1 " : " 0 ") + agreedTime
-				+ (migrationSeen ? " migration_seen" : "");
+				+ (this.migrations.hasSeenRecentMigration() ? " migration_seen" : "");
 	}
 
 	// the user may lack the permission for the keys of a single operation

@@ -31,8 +31,8 @@
 -- Returns the time of this master if any operation is an acquisition, or else 0. Then one line for each operation: its reply, or
 -- '!' and the text of its error. Redis sends a string faster than an array.
 --
--- In a cluster, all keys are on the same shard, since all of them contain the same hash tag. A shard never stores redlock:replication, so
--- the cluster rejects all calls with that key while the slot migrates.
+-- In a cluster, all keys are on the same shard, since all of them contain the same hash tag. While their slot migrates, a shard rejects
+-- each call that names an absent key, which may have moved. It never stores redlock:replication, so it rejects all calls that need its vote.
 -- Redis converts numbers to text slowly. So constants are strings, and a number that is already a string is used as it is.
 -- With each call of the script, Redis allocates its functions anew, and each outer variable that they use. That would slow down every
 -- lock, so most functions are in three groups that are created on demand:
@@ -63,6 +63,7 @@ local function voting(time)
   -- a group is a primary with replicas; each shard of a cluster is one, and its keys contain a hash tag
   local group = run_field ~= 'run_id'
   local shard = string.find(KEYS[#KEYS], 'redlock:{', 1, true) == 1
+  -- names no run, so admit_or_quarantine begins a whole quarantine for whichever run finds it
   local QUARANTINE_NOT_BEGUN = 'none 0 0'
 
   -- Returns whether this run of the server may vote. If so, a single server stores its replication id, as a shortcut for later calls.
@@ -87,8 +88,9 @@ local function voting(time)
     return string.find(info, 'state=online[^\n]*lag=%-?%d%D')
   end
 
-  -- Forgets who has voted on a shard, and the quarantine of another primary, so that this one needs its own. The records move with the
-  -- slot, so they would otherwise apply again if it returns without some of its locks. Has no effect if the server rejects writes.
+  -- Makes the primary of a shard need a quarantine: forgets who has voted, and the quarantine of another primary. The records move with
+  -- the slot, so they would otherwise apply again if it returns without some of its locks. A quarantine of this primary continues, so
+  -- repeated calls do not prolong it. Has no effect if the server rejects writes.
   local function reset_membership(member, recovery)
     local voter, record = unpack(call('mget', member, recovery))
     local quarantined_run = string.match(record or '', '%w+') or 'none'

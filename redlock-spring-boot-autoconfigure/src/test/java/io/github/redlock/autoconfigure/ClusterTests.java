@@ -30,11 +30,7 @@ import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.time.Timer;
-import io.github.redlock.redisson.MasterAddress;
-import io.github.redlock.redisson.MasterCredentials;
 import io.github.redlock.redisson.RedissonMasters;
-import io.github.redlock.redisson.RedissonSettings;
-import io.github.redlock.redisson.Topology;
 import io.github.redlock.test.RedisMaster;
 import io.github.redlock.test.RedisMasters;
 import org.awaitility.core.ConditionFactory;
@@ -209,16 +205,10 @@ class ClusterTests {
 		RedisMaster former = cluster.owner();
 		try (RedissonMasters masters = connectWithoutPolling()) {
 			cluster.moveSlot();
-			assertThat(firstReply(masters)).isInstanceOf(AcquireReply.Recovering.class);
+			assertThat(RedisCluster.firstReply(masters)).isInstanceOf(AcquireReply.Recovering.class);
 			cluster.moveSlotTo(former);
-			assertThat(firstReply(masters)).isInstanceOf(AcquireReply.Recovering.class);
+			assertThat(RedisCluster.firstReply(masters)).isInstanceOf(AcquireReply.Recovering.class);
 		}
-	}
-
-	private static AcquireReply firstReply(RedissonMasters masters) {
-		return await().atMost(LONG)
-			.ignoreExceptions()
-			.until(() -> masters.nodes().get(0).inspect("key").toCompletableFuture().join().reply(), (reply) -> true);
 	}
 
 	@Test
@@ -295,11 +285,7 @@ class ClusterTests {
 
 	// the polls of a client would notice changes of the cluster before Redisson does
 	private static RedissonMasters connectWithoutPolling() {
-		MasterAddress address = new MasterAddress("cluster", List.of("redis://" + cluster.endpoint()), Topology.CLUSTER,
-				null, () -> new MasterCredentials(null, null), 0, null);
-		Duration timeout = Duration.ofSeconds(5);
-		return new RedissonMasters(List.of(address),
-				new RedissonSettings("lock:", timeout, LONG, QUARANTINE, timeout, false, "test"));
+		return RedisCluster.connect("redis://" + cluster.endpoint(), QUARANTINE);
 	}
 
 	private static void awaitSubscribedKeys(long expected) {

@@ -22,6 +22,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.github.redlock.quorum.master.AcquireReply;
+import io.github.redlock.redisson.MasterAddress;
+import io.github.redlock.redisson.MasterCredentials;
+import io.github.redlock.redisson.RedissonMasters;
+import io.github.redlock.redisson.RedissonSettings;
+import io.github.redlock.redisson.Topology;
 import io.github.redlock.test.RedisMaster;
 import io.github.redlock.test.RedisMasters;
 import org.jspecify.annotations.Nullable;
@@ -56,16 +62,44 @@ final class RedisCluster implements AutoCloseable {
 			probe(i).command("CLUSTER", "MEET", "127.0.0.1", Integer.toString(this.nodes.get(0).port()));
 		}
 		for (int i = 0; i < SHARDS; i++) {
-			Stream<String> slots = IntStream.range(SLOTS * i / SHARDS, SLOTS * (i + 1) / SHARDS)
-				.mapToObj(Integer::toString);
-			probe(i).command(Stream.concat(Stream.of("CLUSTER", "ADDSLOTS"), slots).toArray(String[]::new));
+			assignSlots(this.nodes.get(i), i, SHARDS);
 		}
 		for (int i = 0; i < SHARDS; i++) {
-			String primary = id(this.nodes.get(i));
-			MasterProbe replica = probe(SHARDS + i);
-			await().atMost(LONG).until(() -> replica.command("CLUSTER", "REPLICATE", primary).equals("+OK"));
+			replicate(this.nodes.get(SHARDS + i), this.nodes.get(i));
 		}
 		awaitReplicas();
+	}
+
+	static void assignSlots(RedisMaster primary, int shard, int shards) {
+		Stream<String> slots = IntStream.range(SLOTS * shard / shards, SLOTS * (shard + 1) / shards)
+			.mapToObj(Integer::toString);
+		MasterProbe.of(primary).command(Stream.concat(Stream.of("CLUSTER", "ADDSLOTS"), slots).toArray(String[]::new));
+	}
+
+	static void replicate(RedisMaster replica, RedisMaster primary) {
+		String id = id(primary);
+		await().atMost(LONG).until(() -> MasterProbe.of(replica).command("CLUSTER", "REPLICATE", id).equals("+OK"));
+	}
+
+	/**
+	 * Connect to a cluster without a client, whose polls would interfere with a test.
+	 */
+	static RedissonMasters connect(String address, Duration quarantine) {
+		Duration timeout = Duration.ofSeconds(5);
+		return new RedissonMasters(
+				List.of(new MasterAddress("cluster", List.of(address), Topology.CLUSTER, null,
+						() -> new MasterCredentials(null, null), 0, null)),
+				new RedissonSettings("lock:", timeout, LONG, quarantine, timeout, false, "test"));
+	}
+
+	/**
+	 * Inspect a lock until the cluster replies: the connection may lead to a former
+	 * primary, or be closed since no replica follows.
+	 */
+	static AcquireReply firstReply(RedissonMasters masters) {
+		return await().atMost(LONG)
+			.ignoreExceptions()
+			.until(() -> masters.nodes().get(0).inspect("key").toCompletableFuture().join().reply(), (reply) -> true);
 	}
 
 	void awaitReplicas() {

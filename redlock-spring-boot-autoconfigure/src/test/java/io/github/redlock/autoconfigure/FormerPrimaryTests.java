@@ -14,17 +14,14 @@
  * limitations under the License.
  */
 
-package io.github.redlock.redisson;
+package io.github.redlock.autoconfigure;
 
 import java.time.Duration;
-import java.util.List;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
-import io.github.redlock.autoconfigure.MasterProbe;
 import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.Recovering;
 import io.github.redlock.quorum.master.AcquireReply.Unreplicated;
+import io.github.redlock.redisson.RedissonMasters;
 import io.github.redlock.test.RedisMasters;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -58,13 +55,9 @@ class FormerPrimaryTests {
 	private final RedissonMasters masters;
 
 	FormerPrimaryTests() {
-		Stream<String> slots = IntStream.range(0, 16_384).mapToObj(Integer::toString);
-		this.primary.command(Stream.concat(Stream.of("CLUSTER", "ADDSLOTS"), slots).toArray(String[]::new));
+		RedisCluster.assignSlots(this.servers.get(0), 0, 1);
 		await().atMost(LONG).until(() -> this.primary.command("CLUSTER", "INFO").contains("cluster_state:ok"));
-		this.masters = new RedissonMasters(
-				List.of(new MasterAddress("cluster", List.of(this.servers.get(0).address()), Topology.CLUSTER, null,
-						() -> new MasterCredentials(null, null), 0, null)),
-				new RedissonSettings("lock:", LONG, LONG, QUARANTINE, LONG, false, "test"));
+		this.masters = RedisCluster.connect(this.servers.get(0).address(), QUARANTINE);
 	}
 
 	@AfterEach
@@ -125,10 +118,9 @@ class FormerPrimaryTests {
 	}
 
 	private void addReplica() {
-		MasterProbe replica = MasterProbe.of(this.servers.get(1));
-		replica.command("CLUSTER", "MEET", "127.0.0.1", Integer.toString(this.servers.get(0).port()));
-		String id = this.primary.command("CLUSTER", "MYID");
-		await().atMost(LONG).until(() -> replica.command("CLUSTER", "REPLICATE", id).equals("+OK"));
+		MasterProbe.of(this.servers.get(1))
+			.command("CLUSTER", "MEET", "127.0.0.1", Integer.toString(this.servers.get(0).port()));
+		RedisCluster.replicate(this.servers.get(1), this.servers.get(0));
 		await().atMost(LONG).until(() -> this.primary.command("INFO", "replication").contains("state=online"));
 	}
 
@@ -137,12 +129,8 @@ class FormerPrimaryTests {
 				(reply) -> assertThat(reply.remaining()).isEqualTo(QUARANTINE));
 	}
 
-	// the client reconnects if no replica follows the primary
 	private AcquireReply inspect() {
-		return await().atMost(LONG)
-			.ignoreExceptions()
-			.until(() -> this.masters.nodes().get(0).inspect("key").toCompletableFuture().join().reply(),
-					(reply) -> true);
+		return RedisCluster.firstReply(this.masters);
 	}
 
 }
