@@ -30,10 +30,17 @@ for _, channel in ipairs(ARGV) do
 end
 local server = redis.call('info', 'server')
 local replication = redis.call('info', 'replication')
+-- connected_slaves also counts the connections of a slot migration in Redis 8; Valkey lists a replica twice while it synchronizes
+local replicas = 0
+for replica in string.gmatch(replication, '\nslave%d+:([^\n]*)') do
+  if not string.find(replica, 'type=rdb-channel', 1, true) then
+    replicas = replicas + 1
+  end
+end
 local memory = redis.call('info', 'memory')
 -- Garnet may interleave scripts, so that two callers could get the same lock
 local run_id = not string.find(server, 'garnet_version', 1, true) and string.match(server, 'run_id:(%w+)')
 return {run_id or '', string.match(replication, 'role:(%w+)') or '', string.match(memory, 'maxmemory_policy:([%w-]+)') or '',
-    string.match(replication, 'connected_slaves:(%d+)') or '0',
+    tostring(replicas),
     string.match(redis.call('info', 'persistence'), 'aof_enabled:(%d)') or '',
     string.find(replication, 'min_slaves_good_slaves:', 1, true) and '1' or '0'}
