@@ -51,7 +51,7 @@ final class GroupAddresses {
 		requireNoAddress(property, node, "cluster", "The nodes of '" + property + ".cluster' are the master");
 		if (node.getDatabase() != 0) {
 			throw new InvalidRedLockPropertyException(property + ".database", node.getDatabase(),
-					"A cluster has only the database 0", "Remove the property.");
+					"Locks in a cluster use the database 0", "Remove the property.");
 		}
 		List<String> urls = urls(property + ".cluster.nodes", cluster.getNodes(), "node", "10.0.0.1:6379");
 		String name = StringUtils.hasText(node.getName()) ? node.getName() : "cluster@" + urls.get(0);
