@@ -87,7 +87,7 @@ final class Acquisition implements Contender.Caller {
 		this.contender = new Contender(this, this.quorum, context.tickets(), context.announcements(), context.random());
 		this.queueTimeout = new QueueTimeout(this, context);
 		this.observation = context.observer().acquiring(keys, options);
-		Futures.onCancel(this.outcome, (failure) -> this.quorum.loop().executeForCaller(() -> fail(failure)));
+		Futures.onCancel(this.outcome, (failure) -> this.quorum.loop().executeForCaller(() -> cancel(failure)));
 	}
 
 	// any thread may cancel it
@@ -200,6 +200,22 @@ final class Acquisition implements Contender.Caller {
 			held.discard();
 		}
 		stopWaiting();
+	}
+
+	/**
+	 * End after a cancellation. If there is a successor, the current round finishes
+	 * first, and a lock that it wins is passed on. Otherwise, no round would ever finish
+	 * while callers are cancelled faster than the masters reply.
+	 */
+	private void cancel(Throwable failure) {
+		Round round = this.contender.lastRound();
+		if (round != null && successor() != null) {
+			// a later task, so that the contender has handled the verdict
+			round.verdict().thenRun(() -> runOrFail(() -> this.quorum.loop().executeForCaller(() -> fail(failure))));
+		}
+		else {
+			fail(failure);
+		}
 	}
 
 	/**

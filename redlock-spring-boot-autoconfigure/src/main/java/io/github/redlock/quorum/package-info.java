@@ -48,8 +48,8 @@
  * to the next caller in this process.
  * </ol>
  * An interrupt cancels the {@code Acquisition}, as does cancelling or completing its
- * future. It then begins no further round, and releases a lock that it receives
- * nevertheless.
+ * future. It then begins no further round, and passes on or releases a lock that it
+ * receives nevertheless.
  * <h2>Threads</h2>
  * <ul>
  * <li>The engine runs on one {@link io.github.redlock.quorum.time.EventLoop}, one task at

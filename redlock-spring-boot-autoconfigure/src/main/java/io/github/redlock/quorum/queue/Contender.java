@@ -318,15 +318,19 @@ public final class Contender {
 	}
 
 	/**
-	 * Leave the queues of the masters, or pass the place in them on.
+	 * Leave the queues of the masters, or pass the place in them on. A place that the
+	 * last round has given up is not passed on: each successor would get ahead of all
+	 * others.
 	 * @param successor that of the next caller for the same keys, or {@code null}
 	 */
 	public void vacatePlace(@Nullable Contender successor) {
+		LostRound lost = lastLostRound();
+		boolean hasPlace = lost == null || lost.verdict().keepsPlaceInQueues();
 		// with several keys, one caller after the other could block the free ones forever
-		if (successor != null && this.caller.keys().size() == 1) {
+		if (successor != null && hasPlace && this.caller.keys().size() == 1) {
 			successor.ticket = this.ticket;
 		}
-		else if (mayBeQueued()) {
+		else if (mayBeQueued(lost)) {
 			LockRequest request = newRequest(1);
 			this.quorum.masters().forEach((master) -> master.leaveQueues(request));
 		}
@@ -334,8 +338,7 @@ public final class Contender {
 
 	// a round without a quorum has left the queues of the masters that it could reach; an
 	// abandoned one may have reached none
-	private boolean mayBeQueued() {
-		LostRound lost = lastLostRound();
+	private boolean mayBeQueued(@Nullable LostRound lost) {
 		return this.ticket != 0 && (lost == null || lost.verdict() != Verdict.NO_QUORUM);
 	}
 

@@ -81,7 +81,7 @@ public enum Verdict {
 	 * it leaves them, since its back-off would delay the processes behind it. An
 	 * unconfirmed token is an exception: it was this process's turn.
 	 */
-	boolean keepsPlaceInQueues() {
+	public boolean keepsPlaceInQueues() {
 		return isContended() || this == UNCONFIRMED;
 	}
 
