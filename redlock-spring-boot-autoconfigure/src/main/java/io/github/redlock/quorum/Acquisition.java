@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * <li>The holder ahead of it passes the lock on ({@link #passOnOrRelease}).
  * <li>It becomes the first without the lock. Its {@link Contender}, the global half, then
  * asks the masters. Only the first caller asks, so a process has one ticket for a key.
- * <li>It is cancelled, or its wait time elapses ({@link QueueTimeout}).
+ * <li>It is cancelled ({@link #cancel}), or its wait time elapses ({@link QueueTimeout}).
  * </ul>
  */
 final class Acquisition implements Contender.Caller {
@@ -73,7 +73,7 @@ final class Acquisition implements Contender.Caller {
 	/** Whether the caller no longer waits. A holder stays in the queues. */
 	private boolean doneWaiting;
 
-	/** The lease after a success, even if the outcome was cancelled just before. */
+	/** The lease after a success, even if the outcome was cancelled. */
 	private @Nullable HeldLease held;
 
 	// runs on the thread of the caller
@@ -204,13 +204,13 @@ final class Acquisition implements Contender.Caller {
 
 	/**
 	 * End after a cancellation. If there is a successor, the current round finishes
-	 * first, and a lock that it wins is passed on. Otherwise, no round would ever finish
-	 * while callers are cancelled faster than the masters reply.
+	 * first, and a lock that it wins is passed on. If that round were abandoned, none
+	 * would finish while callers are cancelled faster than the masters reply.
 	 */
 	private void cancel(Throwable failure) {
 		Round round = this.contender.lastRound();
 		if (round != null && successor() != null) {
-			// a later task, so that the contender has handled the verdict
+			// the contender handles the verdict first; after a win, fail does nothing
 			round.verdict().thenRun(() -> runOrFail(() -> this.quorum.loop().executeForCaller(() -> fail(failure))));
 		}
 		else {
@@ -220,7 +220,7 @@ final class Acquisition implements Contender.Caller {
 
 	/**
 	 * End without the lock. If the next caller requests the same single key, it inherits
-	 * the place of this process in the queues of the masters.
+	 * the place that this process may have in the queues of the masters.
 	 */
 	void fail(Throwable failure) {
 		if (this.doneWaiting) {

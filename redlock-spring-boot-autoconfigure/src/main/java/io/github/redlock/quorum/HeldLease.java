@@ -333,7 +333,7 @@ final class HeldLease implements Lease {
 	}
 
 	/**
-	 * Release the lock of an unused lease without waiting for {@code atLeast}.
+	 * Pass on or release the lock of an unused lease, regardless of {@code atLeast}.
 	 */
 	void discard() {
 		beginClose(false);

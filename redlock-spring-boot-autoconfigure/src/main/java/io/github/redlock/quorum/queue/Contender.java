@@ -144,8 +144,8 @@ public final class Contender {
 	}
 
 	/**
-	 * Begin a round. Only this caller waits for late replies: for the limiter and for the
-	 * callers behind it, an overdue round has found no quorum.
+	 * Begin a round. If it becomes overdue, it frees its slot in the limiter, and the
+	 * callers behind this one see no quorum.
 	 * @return a future that frees the slot in the limiter
 	 */
 	private CompletionStage<Verdict> beginRound() {
@@ -318,9 +318,8 @@ public final class Contender {
 	}
 
 	/**
-	 * Leave the queues of the masters, or pass the place in them on. A place that the
-	 * last round has given up is not passed on: each successor would get ahead of all
-	 * others.
+	 * Leave the queues of the masters, or pass the place in them on. If the last round
+	 * has given it up, the old ticket would overtake the processes that are still queued.
 	 * @param successor that of the next caller for the same keys, or {@code null}
 	 */
 	public void vacatePlace(@Nullable Contender successor) {
@@ -368,7 +367,7 @@ public final class Contender {
 		/** Return whether it has succeeded, given up or failed. */
 		boolean isDoneWaiting();
 
-		/** Return whether it was cancelled. It fails in a later task of the loop. */
+		/** Return whether it was cancelled. It may still win the current round. */
 		boolean isCancelled();
 
 		/** Return whether the lock is likely to be passed on within this process. */
