@@ -219,8 +219,8 @@ final class Acquisition implements Contender.Caller {
 	}
 
 	/**
-	 * End without the lock. If the next caller requests the same single key, it inherits
-	 * the place that this process may have in the queues of the masters.
+	 * End without the lock. If the next caller requests the same keys, it may inherit the
+	 * place of this process in the queues of the masters.
 	 */
 	void fail(Throwable failure) {
 		if (this.doneWaiting) {

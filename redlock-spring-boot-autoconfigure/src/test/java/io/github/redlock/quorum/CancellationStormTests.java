@@ -87,6 +87,28 @@ class CancellationStormTests {
 	}
 
 	@Test
+	void orphanedGrantBesideASlowMasterBlocksNobody() {
+		this.fleet.raiseLatencyTo(Duration.ofMillis(2));
+		this.fleet.orphanGrant(0, KEY);
+		this.fleet.addLatency(1, Duration.ofMillis(8));
+		arriveRegularly(() -> acquireUntilCancelled(KEY));
+		assertThatOtherProcessIsServed();
+		assertThat(this.served).hasValueGreaterThan(300);
+	}
+
+	@Test
+	void callersForSeveralKeysAreServedBesideProcessesThatKeepThemBusy() {
+		this.fleet.raiseLatencyTo(Duration.ofMillis(2));
+		holdAgainAndAgain(this.other);
+		holdAgainAndAgain(this.fleet.start(1).get(0));
+		arriveRegularly(() -> this.overloaded.acquireAsync(List.of("a", "b"), PATIENT.withWaitFor(TIMEOUT)));
+		this.time.run(Duration.ofSeconds(2));
+		this.served.set(0);
+		this.time.run(Duration.ofSeconds(1));
+		assertThat(this.served).hasValueGreaterThan(50);
+	}
+
+	@Test
 	void lockIsReleasedIfTheSuccessorIsCancelledDuringTheSameRound() {
 		this.fleet.raiseLatencyTo(Duration.ofMillis(2));
 		CompletableFuture<Lease> first = this.overloaded.acquireAsync(KEY, PATIENT);
@@ -127,6 +149,13 @@ class CancellationStormTests {
 			this.time.run(Duration.ofMillis(300));
 			assertThat(lease).isCompleted();
 		}
+	}
+
+	private void holdAgainAndAgain(QuorumLocks process) {
+		process.acquireAsync(KEY, PATIENT).thenAccept((lease) -> this.time.schedule(() -> {
+			holdAgainAndAgain(process);
+			lease.closeAsync();
+		}, Duration.ofMillis(50)));
 	}
 
 	private CompletableFuture<Lease> acquireUntilCancelled(List<String> keys) {

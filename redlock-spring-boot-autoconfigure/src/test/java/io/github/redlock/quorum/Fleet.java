@@ -118,6 +118,10 @@ final class Fleet {
 				(server) -> server.busyUntil = Math.max(server.busyUntil, this.time.nanoTime()) + length.toNanos());
 	}
 
+	void orphanGrant(int master, List<String> keys) {
+		this.servers.get(master).table.acquire(new LockRequest(keys, "0".repeat(32), DEFAULTS.maxLease()), 0);
+	}
+
 	void quarantine(int master) {
 		this.servers.get(master).inQuarantine = true;
 	}

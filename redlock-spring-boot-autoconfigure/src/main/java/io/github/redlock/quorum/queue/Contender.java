@@ -66,10 +66,11 @@ public final class Contender {
 
 	private final RetrySchedule schedule;
 
-	/**
-	 * The place in the queues of the masters, or zero until one is taken or inherited.
-	 */
+	/** The place in the queues of the masters; zero until it is taken or inherited. */
 	private long ticket;
+
+	/** When the ticket was taken, by the monotonic clock. */
+	private long ticketNanos;
 
 	/** The last round that was due, if it had to wait in the limiter. */
 	private @Nullable WaitingRound waitingRound;
@@ -181,7 +182,10 @@ public final class Contender {
 	}
 
 	private LockRequest newRequest(int tokens) {
-		this.ticket = (this.ticket != 0) ? this.ticket : this.tickets.next();
+		if (this.ticket == 0) {
+			this.ticket = this.tickets.next();
+			this.ticketNanos = this.quorum.clocks().nanoTime();
+		}
 		return this.caller.newRequest(this.ticket, tokens);
 	}
 
@@ -323,22 +327,26 @@ public final class Contender {
 	 * @param successor that of the next caller for the same keys, or {@code null}
 	 */
 	public void vacatePlace(@Nullable Contender successor) {
+		if (this.ticket == 0) {
+			return;
+		}
 		LostRound lost = lastLostRound();
 		boolean hasPlace = lost == null || lost.verdict().keepsPlaceInQueues();
-		// with several keys, one caller after the other could block the free ones forever
-		if (successor != null && hasPlace && this.caller.keys().size() == 1) {
+		if (hasPlace && successor != null && successor.mayInheritTicketTakenAt(this.ticketNanos)) {
 			successor.ticket = this.ticket;
+			successor.ticketNanos = this.ticketNanos;
+			successor.policy.inheritSplitVotes(this.policy);
 		}
-		else if (mayBeQueued(lost)) {
+		// a round without a quorum has left the queues, but an abandoned one may not have
+		else if (lost == null || lost.verdict() != Verdict.NO_QUORUM) {
 			LockRequest request = newRequest(1);
 			this.quorum.masters().forEach((master) -> master.leaveQueues(request));
 		}
 	}
 
-	// a round without a quorum has left the queues of the masters that it could reach; an
-	// abandoned one may have reached none
-	private boolean mayBeQueued(@Nullable LostRound lost) {
-		return this.ticket != 0 && (lost == null || lost.verdict() != Verdict.NO_QUORUM);
+	// with several keys, a chain of later callers could block the free ones forever
+	private boolean mayInheritTicketTakenAt(long nanos) {
+		return this.caller.keys().size() == 1 || this.caller.startNanos() - nanos < 0;
 	}
 
 	private @Nullable LostRound lastLostRound() {

@@ -96,6 +96,14 @@ final class RetryPolicy {
 		return (this.splits == 1) ? this.quorum.settings().retryMinDelay() : lost.replies().majorityFreeAfter();
 	}
 
+	/**
+	 * Continue the count of a caller that has left. Each caller may get a single round,
+	 * and the {@linkplain #splitTimeout split timeout} must still grow.
+	 */
+	void inheritSplitVotes(RetryPolicy predecessor) {
+		this.splits = predecessor.splits;
+	}
+
 	private Duration backOff() {
 		Duration bound = this.quorum.settings().maxBackOff(this.failures);
 		return Duration.ofNanos(this.random.nextLong(bound.toNanos()) + 1);

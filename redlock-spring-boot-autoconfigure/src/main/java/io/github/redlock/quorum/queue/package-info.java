@@ -60,7 +60,8 @@
  * <li>A first process that also waits for another key is <b>blocked</b>. Each of its
  * requests reserves its free keys until the next one is due, or it would starve.
  * <li>A caller that gives up <b>leaves</b> the queues. If it still has a place in them,
- * it passes that on to a successor for the same single key instead.
+ * it passes that on to a successor instead. One for several keys must have arrived before
+ * the ticket was taken.
  * <li>A caller that times out behind others reports their <b>shared result</b>, the last
  * lost round. If there is none yet, or they are about to leave, it waits briefly
  * ({@code QueueTimeout}).
