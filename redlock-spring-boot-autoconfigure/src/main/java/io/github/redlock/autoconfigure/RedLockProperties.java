@@ -95,6 +95,14 @@ public class RedLockProperties {
 	private Duration maxLease = Duration.ofMinutes(1);
 
 	/**
+	 * Time for which this instance does not request a lock that it has released, although
+	 * further callers wait for it. Set it to 50ms while plain Redisson clients compete
+	 * for keys that are always wanted, or they starve. It reduces the throughput of all
+	 * contended locks.
+	 */
+	private Duration batchPause = Duration.ZERO;
+
+	/**
 	 * Name of this instance, such as 'orders@node-7:4711'. Callers that wait for its
 	 * locks report it.
 	 */
@@ -177,6 +185,14 @@ public class RedLockProperties {
 
 	public void setConnectTimeout(Duration connectTimeout) {
 		this.connectTimeout = connectTimeout;
+	}
+
+	public Duration getBatchPause() {
+		return this.batchPause;
+	}
+
+	public void setBatchPause(Duration batchPause) {
+		this.batchPause = batchPause;
 	}
 
 	public Duration getMaxLease() {

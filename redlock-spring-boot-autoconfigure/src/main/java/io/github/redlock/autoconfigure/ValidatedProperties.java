@@ -215,7 +215,12 @@ class ValidatedProperties {
 			throw tooLong("redlock.retry.min-delay", minDelay, DEFAULTS.getRetry().getMinDelay(),
 					"redlock.retry.max-delay", maxDelay);
 		}
-		return new QuorumSettings(nodeTimeout, minDelay, maxDelay, properties.getMaxLease());
+		if (properties.getBatchPause().isNegative()) {
+			throw new InvalidRedLockPropertyException("redlock.batch-pause", properties.getBatchPause(),
+					"It is negative", "Remove it, or write '50ms' while plain Redisson clients use the same keys.");
+		}
+		return new QuorumSettings(nodeTimeout, minDelay, maxDelay, properties.getMaxLease(),
+				properties.getBatchPause());
 	}
 
 	private static LockOptions defaultOptions(RedLockProperties properties) {

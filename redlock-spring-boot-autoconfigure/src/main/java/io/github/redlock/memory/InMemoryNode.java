@@ -116,11 +116,6 @@ final class InMemoryNode implements LockNode {
 	}
 
 	@Override
-	public CompletionStage<Integer> joinQueues(LockRequest request) {
-		return locked(() -> table.joinQueues(prefixed(request)));
-	}
-
-	@Override
 	public CompletionStage<Boolean> breakLock(String key, List<String> owners) {
 		return locked(() -> table.breakLock(this.keyPrefix + key, owners));
 	}

@@ -156,22 +156,13 @@ public final class LockTable {
 				keepWaiting(key, request, held);
 			}
 			else {
-				stopWaiting(key, request);
+				leaveAndAnnounce(key, request);
 			}
 		}
 		if (unanswered > (released ? 1 : 0)) {
 			this.tombstones.put(request.owner(), endOf(request));
 		}
 		return released;
-	}
-
-	public int joinQueues(LockRequest request) {
-		int ahead = 0;
-		for (String key : request.keys()) {
-			queue(key).enter(request.process(), request.ticket(), this.clock.getAsLong());
-			ahead = Math.max(ahead, waiting(key).indexOf(request.process()));
-		}
-		return ahead;
 	}
 
 	public boolean breakLock(String key, List<String> owners) {
@@ -310,11 +301,11 @@ public final class LockTable {
 	}
 
 	/**
-	 * Remove a process that no longer waits for a key, unless it has a newer ticket by
-	 * now. If the key is free, notify the first processes.
+	 * Remove a process that has released a key or given up, unless it has a newer ticket
+	 * by now. If the key is free, notify the first processes.
 	 * @param request the last request of the process
 	 */
-	private void stopWaiting(String key, LockRequest request) {
+	private void leaveAndAnnounce(String key, LockRequest request) {
 		this.queues.computeIfPresent(key, (same, queue) -> {
 			queue.leave(request.process(), request.ticket());
 			return queue.isEmptyAt(this.clock.getAsLong()) ? null : queue;

@@ -67,7 +67,7 @@ final class Acquisition implements Contender.Caller {
 
 	private final QueueTimeout queueTimeout;
 
-	/** Whether other callers of this process were ahead, so that a batch is likely. */
+	/** Whether it began to wait behind other callers, so that a batch is likely. */
 	private boolean queuedLocally;
 
 	/** Whether the caller no longer waits. A holder stays in the queues. */
@@ -135,7 +135,7 @@ final class Acquisition implements Contender.Caller {
 	private void enterLocalQueues() {
 		this.context.callers().enter(this);
 		if (this.context.callers().isFirstForAllKeys(this)) {
-			this.contender.begin();
+			this.contender.begin(Duration.ZERO);
 		}
 		else if (this.options.waitFor().isZero()) {
 			this.queueTimeout.beginGracePeriod();
@@ -249,12 +249,19 @@ final class Acquisition implements Contender.Caller {
 	}
 
 	/**
-	 * Leave the queues of this process, and let the next callers ask the masters.
+	 * Leave the queues of this process. The next callers ask the masters, unless the lock
+	 * was passed on.
 	 */
 	void leaveLocalQueues() {
+		leaveLocalQueues(Duration.ZERO);
+	}
+
+	private void leaveLocalQueues(Duration pauseOfNext) {
 		for (Acquisition next : this.context.callers().leave(this)) {
-			next.queueTimeout.stop();
-			next.runOrFail(next.contender::begin);
+			if (next.held == null) {
+				next.queueTimeout.stop();
+				next.runOrFail(() -> next.contender.begin(pauseOfNext));
+			}
 		}
 	}
 
@@ -265,20 +272,9 @@ final class Acquisition implements Contender.Caller {
 	 */
 	CompletableFuture<Void> passOnOrRelease(Grant grant, Supplier<CompletableFuture<Void>> release) {
 		Acquisition successor = successor();
-		if (successor == null) {
-			CompletableFuture<Void> released = release.get();
-			leaveLocalQueues();
-			return released;
-		}
-		// it has the same keys, so no other caller becomes the first
-		this.context.callers().leave(this);
-		successor.queueTimeout.stop();
-		if (successor.tryContinueBatch(grant)) {
-			return Futures.done();
-		}
-		// both in this task, so that they can share a message
-		CompletableFuture<Void> released = release.get();
-		successor.rejoinQueuesOfMasters(released);
+		boolean passedOn = successor != null && successor.tryContinueBatch(grant);
+		CompletableFuture<Void> released = passedOn ? Futures.done() : release.get();
+		leaveLocalQueues(this.quorum.settings().batchPause());
 		return released;
 	}
 
@@ -286,13 +282,6 @@ final class Acquisition implements Contender.Caller {
 		runOrFail(() -> previous.next(this.lease, this.options.atLeast(), this.quorum.clocks().now())
 			.ifPresent(this::succeed));
 		return this.held != null;
-	}
-
-	private void rejoinQueuesOfMasters(CompletableFuture<Void> released) {
-		// the attempt to continue the batch may have thrown
-		if (!this.doneWaiting) {
-			runOrFail(() -> this.contender.rejoinQueues(released));
-		}
 	}
 
 	/**

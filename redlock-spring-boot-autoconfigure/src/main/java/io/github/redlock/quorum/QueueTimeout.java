@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
+import io.github.redlock.quorum.queue.CallerQueues;
 import io.github.redlock.quorum.queue.Contender;
 import io.github.redlock.quorum.round.LostRound;
 import io.github.redlock.quorum.time.Timer;
@@ -97,7 +98,11 @@ final class QueueTimeout {
 			this.caller.giveUpBehindOthers();
 			return;
 		}
-		addCurrentPredecessors();
+		for (Acquisition ahead : currentPredecessors()) {
+			if (this.predecessors.add(ahead)) {
+				ahead.contender().recheckReservation();
+			}
+		}
 		LostRound conclusive = bestResult(this::hasConclusiveResult);
 		if (conclusive != null) {
 			this.caller.giveUp(conclusive);
@@ -105,7 +110,7 @@ final class QueueTimeout {
 		}
 		List<Acquisition> pending = this.predecessors.stream().filter(QueueTimeout::isPending).toList();
 		if (inGracePeriod && !pending.isEmpty()) {
-			pending.forEach(this::awaitProgress);
+			pending.forEach((predecessor) -> predecessor.contender().addProgressListener(this.progressListener));
 		}
 		else {
 			giveUpWithBestGuess();
@@ -113,12 +118,12 @@ final class QueueTimeout {
 	}
 
 	// only those that ask the masters or leave soon can change the result
-	private void addCurrentPredecessors() {
-		for (Acquisition ahead : this.context.callers().ahead(this.caller)) {
-			if (this.context.callers().isFirstForAllKeys(ahead) || !ahead.hasTimeLeft()) {
-				this.predecessors.add(ahead);
-			}
-		}
+	private List<Acquisition> currentPredecessors() {
+		CallerQueues<Acquisition> callers = this.context.callers();
+		return callers.ahead(this.caller)
+			.stream()
+			.filter((ahead) -> callers.isFirstForAllKeys(ahead) || !ahead.hasTimeLeft())
+			.toList();
 	}
 
 	/**
@@ -145,11 +150,6 @@ final class QueueTimeout {
 
 	private boolean mayHaveMissedARelease(LostRound result) {
 		return result.startNanos() - this.caller.startNanos() < 0;
-	}
-
-	private void awaitProgress(Acquisition predecessor) {
-		predecessor.contender().addProgressListener(this.progressListener);
-		predecessor.contender().beginFirstRoundEarly();
 	}
 
 	// in a later task, so that a predecessor that gives up has left the queues

@@ -41,8 +41,9 @@
  * waits for a {@link io.github.redlock.quorum.round.RoundLimiter}, and its requests wait
  * in the channel of each {@link io.github.redlock.quorum.master.Master}. If the lock is
  * held elsewhere, the masters put this process into their queues. The next round begins
- * when a majority announces that the lock is free and this process is the first, or after
- * a second at the latest ({@code RetrySchedule}).
+ * when a majority announces that the lock is free and this process is the first, when the
+ * lease or a reservation expires, or after a second at the latest
+ * ({@code RetrySchedule}).
  * <li>A won round becomes a {@code HeldLease}. Its {@code LeaseKeeper} extends the lock
  * on all masters every third of the lease. At the end, it releases the lock or passes it
  * to the next caller in this process.

@@ -171,9 +171,11 @@ final class RedissonLockNode implements LockNode {
 		long retention = REHEARSAL_LEASE.toMillis();
 		CompletionStage<TimedReply> reply = execute(LockOperation.acquisition(request, 0, retention));
 		CompletionStage<TimedReply> refused = execute(LockOperation.acquisition(second, 0, retention));
-		// the refusal has queued it, but only joining reads its position
-		for (CompletionStage<?> step : List.of(refused, joinQueues(second), release(request, 0, false),
-				release(second, 0, false))) {
+		CompletionStage<Boolean> released = release(request, 0, false);
+		// with the same ticket, the script would not look up its position
+		LockRequest retry = second.withTicket(2);
+		CompletionStage<TimedReply> granted = execute(LockOperation.acquisition(retry, 0, retention));
+		for (CompletionStage<?> step : List.of(refused, released, granted, release(retry, 0, false))) {
 			reply = step.thenCombine(reply, (done, answer) -> answer);
 		}
 		return reply;
@@ -249,12 +251,6 @@ final class RedissonLockNode implements LockNode {
 	public CompletionStage<Boolean> release(LockRequest request, int unanswered, boolean stayQueued) {
 		return execute(LockOperation.of("release", request, unanswered, LockOperation.millis(request.lease()),
 				request.ticket(), stayQueued ? 1 : 0));
-	}
-
-	@Override
-	public CompletionStage<Integer> joinQueues(LockRequest request) {
-		return execute(new LockOperation<>("join", request, new long[] { request.ticket() }, false,
-				(reply, answer) -> Integer.valueOf(reply)));
 	}
 
 	@Override

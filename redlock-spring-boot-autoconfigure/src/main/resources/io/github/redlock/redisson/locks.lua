@@ -219,7 +219,7 @@ local function queues()
   end
   local call = redis.call
 
-  -- Notifies a process that a lock is free, and how many processes are ahead of it. With 0, it asks for the lock now.
+  -- Notifies a process that a lock is free, and how many processes are ahead of it. It asks once a majority has sent 0.
   -- Processes ignore a number with more than one digit.
   local function announce(lock, process, ahead)
     call('publish', '{redlock}:process:' .. process, ahead .. ' ' .. lock)
@@ -300,9 +300,9 @@ local function queues()
     return head and call('exists', lock) == 0 and not is_blocked(lock, head)
   end
 
-  -- Removes a process that no longer waits, unless it has a newer ticket by now. If the lock is free, the first eight processes in the
-  -- queue are notified of their position.
-  local function stop_waiting(lock, process, ticket)
+  -- Removes a process that has released the lock or given up, unless it has a newer ticket by now. If the lock is free, announces that to
+  -- the first eight processes in the queue, with their positions.
+  local function leave_and_announce(lock, process, ticket)
     local queue = 'redlock:queue:' .. lock
     if tonumber(call('zscore', queue, process) or math.huge) <= tonumber(ticket) then
       leave(lock, process)
@@ -327,20 +327,9 @@ local function queues()
     end
   end
 
-  -- Enters a process into the queues of locks that it will request later.
-  -- Returns the largest number of processes that are ahead of it in any of them.
-  local function join(first, last, process, ticket)
-    local ahead = 0
-    for i = first, last do
-      enter(KEYS[i], process, ticket)
-      ahead = math.max(ahead, call('zrank', 'redlock:queue:' .. KEYS[i], process))
-    end
-    return ahead
-  end
-
   queue_functions = {announce = announce, enter = enter, leave = leave, evict = evict, reservation = reservation,
       mark_blocked = mark_blocked, is_blocked = is_blocked, is_head = is_head, dequeue = dequeue,
-      stop_waiting = stop_waiting, keep_waiting = keep_waiting, join = join}
+      leave_and_announce = leave_and_announce, keep_waiting = keep_waiting}
   return queue_functions
 end
 
@@ -619,7 +608,7 @@ local function release(first, last, owner, unanswered, lease, ticket, stay_queue
     if stay_queued == '1' then
       queues().keep_waiting(KEYS[i], string.sub(owner, 1, 12), ticket, was_owner)
     elseif call('exists', 'redlock:queue:' .. KEYS[i]) == 1 then
-      queues().stop_waiting(KEYS[i], string.sub(owner, 1, 12), ticket)
+      queues().leave_and_announce(KEYS[i], string.sub(owner, 1, 12), ticket)
     end
   end
   return released and '1' or '0'
@@ -647,8 +636,6 @@ while position <= #ARGV[1] do
     end
   elseif name == 'release' then
     succeeded, reply = pcall(release, first, last, owner, arg1, arg2, arg3, arg4)
-  elseif name == 'join' then
-    succeeded, reply = pcall(queues().join, first, last, string.sub(owner, 1, 12), arg1)
   else
     update = update or occupancy().update
     succeeded, reply = pcall(update, name, first, last, owner, arg1, arg2)

@@ -265,19 +265,12 @@ class LockTableTests {
 	}
 
 	@Test
-	void processJoinsTheQueueOfAFreeKey() {
-		LockRequest later = new LockRequest(List.of("key"), "later---" + NEAR, BOTH.lease()).withTicket(1);
-		assertThat(this.table.joinQueues(later)).isZero();
-		assertThat(this.table.waiting("key")).containsExactly(later.process());
-	}
-
-	@Test
-	void processRejoinsTheQueueBehindThoseThatWait() {
+	void formerHolderEntersTheQueueBehindThoseThatWait() {
 		LockRequest holder = ask("holder--", 1);
 		ask("first---", 10);
 		ask("second--", 20);
 		this.table.release(holder, 0, false);
-		assertThat(this.table.joinQueues(holder.withTicket(30))).isEqualTo(2);
+		assertThat(acquire(holder.withTicket(30))).isInstanceOf(Reserved.class);
 		assertThat(this.table.waiting("key")).containsExactly("first---" + NEAR, "second--" + NEAR, "holder--" + NEAR);
 	}
 
@@ -579,10 +572,6 @@ class LockTableTests {
 				this.table.release(request, 0, false);
 				this.last = "left";
 				return "left";
-			}
-			if (this.random.nextInt(6) == 0) {
-				this.last = "behind " + await(this.master.joinQueues(slowed(request)));
-				return "behind " + this.table.joinQueues(request);
 			}
 			if (this.random.nextInt(8) == 0) {
 				// the release of a lost round overtakes its request

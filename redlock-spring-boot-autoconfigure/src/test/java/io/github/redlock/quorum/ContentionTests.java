@@ -54,7 +54,7 @@ class ContentionTests {
 	private int done;
 
 	@Test
-	void processesAskOnceForEachBatch() {
+	void processesAskOnceToEnterTheQueueAndOnceForEachBatch() {
 		List<QuorumLocks> processes = IntStream.range(0, 4).mapToObj((i) -> this.world.process()).toList();
 		int callers = BATCHES * Grant.MAX_BATCH_SIZE;
 		for (int i = 0; i < callers; i++) {
@@ -62,7 +62,7 @@ class ContentionTests {
 		}
 		this.world.run(WORK.multipliedBy(callers).plusMillis(10));
 		assertThat(this.done).isEqualTo(callers);
-		assertThat(this.world.requests()).isBetween(BATCHES, BATCHES + 4 * processes.size());
+		assertThat(this.world.requests()).isBetween(BATCHES, 2 * BATCHES + 4 * processes.size());
 	}
 
 	@Test

@@ -48,7 +48,6 @@ class EndOfBatchTests {
 
 	private CompletableFuture<Lease> successor;
 
-	// the process has to wait once, since a new subscription would cause an early round
 	@BeforeEach
 	void holdTheLockWithASuccessor() {
 		CompletableFuture<Lease> other = acquireElsewhere();
@@ -58,12 +57,13 @@ class EndOfBatchTests {
 	}
 
 	@Test
-	void doesNotCompeteWithTheNextProcess() {
+	void entersTheQueueBehindTheNextProcessWithOneRound() {
 		CompletableFuture<Lease> next = acquireElsewhere();
 		int requests = this.world.requests();
 		release(this.holder);
 		assertThat(next).isCompleted();
-		assertThat(this.world.requests()).isEqualTo(requests + 1);
+		assertThat(this.world.waiting("a")).hasSize(1);
+		assertThat(this.world.requests()).as("the rounds of both processes").isEqualTo(requests + 2);
 	}
 
 	@Test
@@ -110,6 +110,28 @@ class EndOfBatchTests {
 	}
 
 	@Test
+	void callerWhoseWaitTimeElapsesLearnsItToo() {
+		acquireElsewhere();
+		CompletableFuture<Lease> brief = this.process.acquireAsync(KEYS, PATIENT.withWaitFor(Duration.ofMillis(10)));
+		release(this.holder);
+		this.world.run(Duration.ofMillis(11));
+		assertThat(failureOf(brief).getRemaining()).isNotNull();
+	}
+
+	@Test
+	void callerThatGivesUpBehindACrashedProcessCausesOneRound() {
+		this.world.queueCrashedProcess("a");
+		this.world.run(Duration.ofMillis(1));
+		release(this.holder);
+		int requests = this.world.requests();
+		this.world.slowDownMaster(Duration.ofMillis(1));
+		CompletableFuture<Lease> attempt = askOnce();
+		this.world.run(Duration.ofMillis(20));
+		assertThat(failureOf(attempt)).hasMessageContaining("reserved for another process");
+		assertThat(this.world.requests()).isEqualTo(requests + 1);
+	}
+
+	@Test
 	void callerThatAwaitsThisRoundAsksItselfIfTheSuccessorIsCancelled() {
 		acquireElsewhere();
 		release(this.holder);
@@ -132,12 +154,12 @@ class EndOfBatchTests {
 	}
 
 	@Test
-	void leavesTheLockToForeignClientsUntilTheReleaseIsConfirmed() {
+	void acquiresTheLockAgainWithoutAwaitingTheReleaseIfNoOtherProcessWaits() {
+		String former = this.world.holder("a");
 		this.world.slowDownMaster(Duration.ofMillis(1));
 		release(this.holder);
-		askOnce();
-		assertThat(this.world.holder("a")).isNull();
-		this.world.run(Duration.ofMillis(3));
+		assertThat(this.world.holder("a")).isNotNull().isNotEqualTo(former);
+		this.world.run(Duration.ofMillis(2));
 		assertThat(this.successor).isCompleted();
 	}
 
@@ -147,12 +169,12 @@ class EndOfBatchTests {
 		this.world.run(Duration.ofMillis(1));
 		release(this.holder);
 		assertThat(this.successor).isNotDone();
-		this.world.run(Duration.ofMillis(151));
+		this.world.run(Duration.ofMillis(51));
 		assertThat(this.successor).isCompleted();
 	}
 
 	@Test
-	void leavesTheQueueIfTheSuccessorIsCancelledBeforeItsFirstRound() {
+	void leavesTheQueueIfTheSuccessorIsCancelled() {
 		CompletableFuture<Lease> next = acquireElsewhere();
 		release(this.holder);
 		this.successor.cancel(false);

@@ -193,7 +193,6 @@ final class Fleet {
 				case "extend" -> executeScript(() -> this.table.extend((LockRequest) arguments[0]));
 				case "release" -> executeScript(() -> this.table.release((LockRequest) arguments[0],
 						(Integer) arguments[1], (Boolean) arguments[2]));
-				case "joinQueues" -> executeScript(() -> this.table.joinQueues((LockRequest) arguments[0]));
 				default -> InvocationHandler.invokeDefault(proxy, method, arguments);
 			};
 		}

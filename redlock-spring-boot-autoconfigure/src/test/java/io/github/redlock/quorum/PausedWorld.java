@@ -136,7 +136,12 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	 * @return its locks
 	 */
 	QuorumLocks process(long seed) {
-		return process(seed, this.fastMasters);
+		return process(seed, this.fastMasters, SETTINGS);
+	}
+
+	QuorumLocks processWithBatchPause(Duration batchPause) {
+		return process(this.processes.size(), this.fastMasters, new QuorumSettings(SETTINGS.nodeTimeout(),
+				SETTINGS.retryMinDelay(), SETTINGS.retryMaxDelay(), SETTINGS.maxLease(), batchPause));
 	}
 
 	/**
@@ -148,13 +153,13 @@ final class PausedWorld implements InvocationHandler, Clocks {
 		LockNode unreachable = node((proxy, method, arguments) -> (method.getReturnType() == CompletionStage.class)
 				? CompletableFuture.failedStage(new IllegalStateException("unreachable"))
 				: execute(table(), proxy, method, arguments));
-		return process(this.processes.size(), List.of(this.fastMasters.get(0), unreachable));
+		return process(this.processes.size(), List.of(this.fastMasters.get(0), unreachable), SETTINGS);
 	}
 
-	private QuorumLocks process(long seed, List<LockNode> fastMasters) {
+	private QuorumLocks process(long seed, List<LockNode> fastMasters, QuorumSettings settings) {
 		List<LockNode> masters = new ArrayList<>(fastMasters);
 		masters.add(node(this));
-		Quorum quorum = Quorum.of(masters, SETTINGS, this, new EventLoop(Runnable::run, this::schedule, () -> 0),
+		Quorum quorum = Quorum.of(masters, settings, this, new EventLoop(Runnable::run, this::schedule, () -> 0),
 				QuorumObserver.NONE);
 		QuorumLocks process = new QuorumLocks(quorum, masters.get(0).instanceName(), new Random(seed), Runnable::run,
 				this.listeners, QuorumObserver.NONE);
@@ -500,7 +505,6 @@ final class PausedWorld implements InvocationHandler, Clocks {
 			}
 			case "release" -> CompletableFuture.completedStage(
 					table.release((LockRequest) arguments[0], (Integer) arguments[1], (Boolean) arguments[2]));
-			case "joinQueues" -> CompletableFuture.completedStage(table.joinQueues((LockRequest) arguments[0]));
 			case "breakLock" ->
 				CompletableFuture.completedStage(table.breakLock((String) arguments[0], strings(arguments[1])));
 			case "subscribe" -> subscribe(table, arguments);

@@ -91,7 +91,7 @@ enum PlantedBug {
 	/** A process that was overtaken does not return to the queue. */
 	OVERTAKEN_NOT_QUEUED("L4", Setting.CALM),
 
-	/** After a batch, a process waits for its turn without having entered the queue. */
+	/** A process that finds the lock reserved waits without having entered the queue. */
 	WAITS_OUTSIDE_THE_QUEUE("L4", Setting.CALM),
 
 	/** A free key is not reserved for a process that also waits for a held one. */

@@ -568,7 +568,7 @@ class QueueTests implements InvocationHandler, Clocks {
 	}
 
 	@Test
-	void nextCallerAsksTheMastersOnceTheyHaveConfirmedTheRelease() {
+	void nextCallerAsksTheMastersWithoutAwaitingTheRelease() {
 		this.granting = true;
 		QuorumLocks locks = locks(Runnable::run);
 		Lease first = acquire(locks).join();
@@ -576,8 +576,7 @@ class QueueTests implements InvocationHandler, Clocks {
 		this.released = new CompletableFuture<>();
 		this.calls.clear();
 		first.closeAsync();
-		assertThat(this.calls).containsExactly("release", "joinQueues");
-		this.released.complete(true);
+		assertThat(this.calls).containsExactly("release", "acquire");
 		assertThat(second).isCompleted();
 	}
 
@@ -711,7 +710,6 @@ class QueueTests implements InvocationHandler, Clocks {
 				yield this.released;
 			}
 			case "breakLock" -> this.released;
-			case "joinQueues" -> this.released.thenApply((held) -> 0);
 			case "ping" -> CompletableFuture.completedStage(null);
 			case "confirm", "extend" -> CompletableFuture.completedStage(true);
 			case "subscribe" -> subscribe(arguments);

@@ -485,6 +485,9 @@ final class SimulatedMaster {
 			List<String> free = request.keys().stream().filter((key) -> holder(key) == null).toList();
 			this.table.release(new LockRequest(free, request.owner(), request.lease(), request.ticket(), 0), 0, false);
 		}
+		else if (this.bug == PlantedBug.WAITS_OUTSIDE_THE_QUEUE && reply instanceof Reserved) {
+			this.table.release(request, 0, false);
+		}
 		else if (this.bug == PlantedBug.LATE_ACQUIRE_QUEUED && reply instanceof AcquireReply.AlreadyReleased) {
 			this.table.acquire(new LockRequest(request.keys(), request.process(), Duration.ZERO).withTicket(1), 0);
 		}
@@ -569,15 +572,6 @@ final class SimulatedMaster {
 	boolean breakLock(String key, List<String> owners) {
 		boolean anyOwner = (this.bug == PlantedBug.BREAK_WITHOUT_OWNER_CHECK);
 		return this.table.breakLock(key, anyOwner ? Collections.singletonList(holder(key)) : owners);
-	}
-
-	int joinQueues(LockRequest request) {
-		if (this.bug == PlantedBug.WAITS_OUTSIDE_THE_QUEUE) {
-			return this.table.waiting(request.keys().get(0)).size();
-		}
-		int ahead = this.table.joinQueues(request);
-		this.promises.queued(request, this);
-		return ahead;
 	}
 
 	/**

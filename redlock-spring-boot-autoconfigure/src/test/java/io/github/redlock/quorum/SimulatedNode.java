@@ -209,11 +209,6 @@ final class SimulatedNode implements LockNode {
 	}
 
 	@Override
-	public CompletionStage<Integer> joinQueues(LockRequest request) {
-		return send(() -> this.master.joinQueues(request));
-	}
-
-	@Override
 	public CompletionStage<Boolean> breakLock(String key, List<String> owners) {
 		this.client.breaks(owners);
 		return send(() -> this.master.breakLock(key, owners));

@@ -138,7 +138,7 @@ class UnexpectedErrorTests {
 
 	/**
 	 * Callers wait for another process during an outage of the masters. Then they pass
-	 * the lock on, renew it, rejoin the queues, and release it.
+	 * the lock on, renew it, ask for it again, and release it.
 	 */
 	private static final class Scenario implements Clocks, Timer {
 

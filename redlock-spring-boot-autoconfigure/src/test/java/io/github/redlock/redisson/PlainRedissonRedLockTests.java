@@ -20,6 +20,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 import io.github.redlock.Lease;
@@ -29,9 +33,12 @@ import io.github.redlock.rlock.RedissonRedLocks;
 import io.github.redlock.test.EmbeddedRedLock;
 import io.github.redlock.test.RedisMaster;
 import io.github.redlock.test.RedisMasters;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.redisson.Redisson;
 import org.redisson.RedissonRedLock;
 import org.redisson.api.RLock;
@@ -43,6 +50,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -132,6 +140,49 @@ class PlainRedissonRedLockTests {
 				.until(() -> clients.get(0).getTopic("redisson_lock__channel:{lock:orders:3}").countSubscribers() > 0);
 			lease.close();
 			assertThat(waited.get(5, TimeUnit.SECONDS)).isLessThan(Duration.ofSeconds(5));
+		});
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 2 })
+	void pauseLetsItAcquireAKeyThatCallersOfThisLibraryAlwaysWant(int instances) {
+		whileCallersQueue("orders:5", instances, () -> {
+			RLock plain = plain("orders:5");
+			for (int i = 0; i < 10; i++) {
+				assertThat(plain.tryLock(10, 10, TimeUnit.SECONDS)).isTrue();
+				plain.unlock();
+			}
+		});
+	}
+
+	private static void whileCallersQueue(String key, int instances, ThrowingCallable test) {
+		if (instances == 0) {
+			assertThatNoException().isThrownBy(test);
+			return;
+		}
+		contexts.withPropertyValues("redlock.batch-pause=200ms").run((context) -> {
+			AtomicBoolean done = new AtomicBoolean();
+			LongAdder leases = new LongAdder();
+			Runnable caller = () -> {
+				while (!done.get()) {
+					context.getBean(RedLockClient.class).lock(key).waitFor(Duration.ofMinutes(1)).run(() -> {
+						leases.increment();
+						LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
+					});
+				}
+			};
+			List<CompletableFuture<Void>> callers = Stream
+				.generate(() -> CompletableFuture.runAsync(caller, (task) -> new Thread(task).start()))
+				.limit(8)
+				.toList();
+			try {
+				await().until(() -> leases.sum() > 100);
+				whileCallersQueue(key, instances - 1, test);
+			}
+			finally {
+				done.set(true);
+				callers.forEach(CompletableFuture::join);
+			}
 		});
 	}
 

@@ -110,7 +110,8 @@ public final class ShopInstance {
 	private void runNewRelease(String nodes) throws Exception {
 		try (ConfigurableApplicationContext context = new SpringApplicationBuilder(NewRelease.class)
 			.web(WebApplicationType.NONE)
-			.properties("redlock.nodes=" + nodes, "redlock.key-prefix=shop:", "redlock.wait-for=30s")
+			.properties("redlock.nodes=" + nodes, "redlock.key-prefix=shop:", "redlock.wait-for=30s",
+					"redlock.batch-pause=50ms")
 			.run()) {
 			Guarded guarded = context.getBean(Guarded.class);
 			sellUntilTheInputEnds(() -> guarded.sell("7", this::sell));

@@ -49,9 +49,6 @@ class WaitingTests extends TwoInstances {
 
 	private static final Duration MINUTE = Duration.ofMinutes(1);
 
-	/** The {@code redlock.node-timeout} of each {@link Instance}. */
-	private static final Duration NODE_TIMEOUT = Duration.ofMillis(200);
-
 	WaitingTests(RedisMasters masters) {
 		super(masters);
 	}
@@ -210,22 +207,6 @@ class WaitingTests extends TwoInstances {
 		Arrays.sort(nanos);
 		// without a timer, they would ask again after a second
 		assertThat(Duration.ofNanos(nanos[1])).isLessThan(length.plusMillis(400));
-	}
-
-	@Test
-	void pauseAfterABatchLetsClientsThatDoNotQueueAcquireTheLockAgain() {
-		probes().forEach((master) -> {
-			master.command("HSET", stored(this.key), "8743c9c0-0795-4907-87fd-6c719a6b4586:1", "1");
-			master.command("PEXPIRE", stored(this.key), "300");
-		});
-		Lease lease = this.one.lock(this.key).waitFor(MINUTE).acquire();
-		CompletableFuture<Lease> successor = this.one.lock(this.key).waitFor(MINUTE).acquireAsync();
-		// queues behind the successor, which has therefore arrived
-		assertThat(this.one.lock(this.key).tryAcquire()).isEmpty();
-		long start = System.nanoTime();
-		lease.close();
-		successor.join().close();
-		assertThat(since(start)).isGreaterThanOrEqualTo(NODE_TIMEOUT);
 	}
 
 	@Test

@@ -142,12 +142,6 @@ public interface LockNode {
 	CompletionStage<Boolean> release(LockRequest request, int unanswered, boolean stayQueued);
 
 	/**
-	 * Enter the queues of keys that this process will request later.
-	 * @return the largest number of processes that are ahead in any of the queues
-	 */
-	CompletionStage<Integer> joinQueues(LockRequest request);
-
-	/**
 	 * Remove a key if it belongs to one of the owners, and announce that as a release.
 	 * @param owners as {@link #inspect} has reported them, on any master
 	 * @return whether the key was removed

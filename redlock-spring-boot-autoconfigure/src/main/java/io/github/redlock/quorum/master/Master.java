@@ -179,16 +179,6 @@ public final class Master implements MasterChannel.Listener {
 	}
 
 	/**
-	 * Enter this process into the queues of a lock, without requesting the lock.
-	 * @param callback receives how many processes are ahead, or {@code null} if there is
-	 * no answer
-	 */
-	public PendingRequest joinQueues(LockRequest request, Consumer<@Nullable Integer> callback) {
-		return sendUnlessSuspended(Priority.RELEASE, request, () -> this.node.joinQueues(request),
-				(ahead, failure) -> callback.accept(ahead));
-	}
-
-	/**
 	 * Remove this process from the queues of a lock, which a release does even if the
 	 * owner holds nothing. Under load, the request may be dropped: the master also
 	 * removes a process that misses its reservation.

@@ -16,9 +16,7 @@
 
 package io.github.redlock.quorum.queue;
 
-import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,11 +33,6 @@ import io.github.redlock.quorum.time.Timer;
  */
 public final class Announcements {
 
-	/** For how long after a foreign holder this process pauses between its batches. */
-	private static final Duration FOREIGN_HOLDER_MAX_AGE = Duration.ofSeconds(10);
-
-	private static final int MAX_FOREIGN_HOLDERS = 1000;
-
 	/**
 	 * For how many keys a caller subscribes to releases. Subscriptions bypass flow
 	 * control, so it polls for further keys.
@@ -52,9 +45,6 @@ public final class Announcements {
 
 	/** By key. One caller of this process asks for a key at a time. */
 	private final Map<String, RetrySchedule> recipients = new HashMap<>();
-
-	/** When a caller last awaited a foreign holder, by subscribed keys, oldest first. */
-	private final Map<List<String>, Long> foreignHolders = new LinkedHashMap<>();
 
 	public Announcements(Quorum quorum, String process) {
 		this.quorum = quorum;
@@ -96,31 +86,12 @@ public final class Announcements {
 	}
 
 	Timer.Cancellable subscribeToReleases(List<String> keys, Consumer<Master> mayBeFree) {
-		List<String> firstKeys = subscribedKeys(keys);
+		List<String> firstKeys = keys.subList(0, Math.min(keys.size(), MAX_SUBSCRIBED_KEYS));
 		List<Timer.Cancellable> subscriptions = this.quorum.masters()
 			.stream()
 			.map((master) -> master.subscribeToReleases(firstKeys, () -> mayBeFree.accept(master)))
 			.toList();
 		return () -> subscriptions.forEach(Timer.Cancellable::cancel);
-	}
-
-	void rememberForeignHolder(List<String> keys) {
-		List<String> firstKeys = subscribedKeys(keys);
-		this.foreignHolders.remove(firstKeys);
-		this.foreignHolders.put(firstKeys, this.quorum.clocks().nanoTime());
-		if (this.foreignHolders.size() > MAX_FOREIGN_HOLDERS) {
-			this.foreignHolders.remove(this.foreignHolders.keySet().iterator().next());
-		}
-	}
-
-	boolean hadForeignHolder(List<String> keys) {
-		Long waited = this.foreignHolders.get(subscribedKeys(keys));
-		return waited != null && this.quorum.clocks().nanoTime() - waited < FOREIGN_HOLDER_MAX_AGE.toNanos();
-	}
-
-	// a copy, since a view would keep all keys in memory
-	private static List<String> subscribedKeys(List<String> keys) {
-		return List.copyOf(keys.subList(0, Math.min(keys.size(), MAX_SUBSCRIBED_KEYS)));
 	}
 
 }

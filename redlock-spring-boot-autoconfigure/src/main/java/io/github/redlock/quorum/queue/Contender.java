@@ -39,7 +39,6 @@ import io.github.redlock.quorum.round.RoundLimiter.WaitingRound;
 import io.github.redlock.quorum.round.Verdict;
 import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.EventLoop;
-import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,9 +48,9 @@ import org.jspecify.annotations.Nullable;
  * Confined to the event loop.
  *
  * <pre>{@code
- * begin, or --> RetrySchedule --> awaitLimiter --> beginRound --> roundDecided --> succeed
- * rejoinQueues       ^                                               | lost
- *                    +------------------ delay ---------------- RetryPolicy -----> giveUp
+ * begin --> RetrySchedule --> awaitLimiter --> beginRound --> roundDecided --> succeed
+ *                ^                                               | lost
+ *                +------------------ delay ---------------- RetryPolicy -----> giveUp
  * }</pre>
  */
 public final class Contender {
@@ -79,9 +78,6 @@ public final class Contender {
 
 	private int rounds;
 
-	/** The release that ended the batch before this caller, if there was one. */
-	private CompletableFuture<?> precedingRelease = Futures.done();
-
 	private @Nullable LostRound sharedResult;
 
 	private final Set<Runnable> progressListeners = new LinkedHashSet<>();
@@ -100,19 +96,10 @@ public final class Contender {
 	}
 
 	/**
-	 * Request the first round now.
+	 * Request the first round after a pause, or at the end of the wait time.
 	 */
-	public void begin() {
-		this.schedule.begin();
-	}
-
-	/**
-	 * Join the queues of the masters at the end of a batch, and wait for the next turn.
-	 * @param release completes when the release is confirmed or has failed
-	 */
-	public void rejoinQueues(CompletableFuture<?> release) {
-		this.precedingRelease = release;
-		this.schedule.rejoinQueues(newRequest(1), this.caller.timeLeft());
+	public void begin(Duration pause) {
+		this.schedule.begin(Durations.min(pause, this.caller.timeLeft()));
 	}
 
 	// the limiter orders by time: a poll counts from now, or old waiters starve new ones
@@ -231,7 +218,7 @@ public final class Contender {
 			awaitTurn(lost, delay);
 		}
 		else {
-			this.schedule.pauseFor(delay);
+			this.schedule.backOff(delay);
 		}
 	}
 
@@ -290,16 +277,15 @@ public final class Contender {
 	}
 
 	/**
-	 * Stop awaiting the turn after {@link #rejoinQueues}, since only a round reveals the
-	 * holder. Any other wait continues, such as a pause for a foreign holder.
+	 * If the shared result is a reservation, discard it and ask again now. The first
+	 * process has probably acquired the lock since, and masters announce no grants.
 	 */
-	public void beginFirstRoundEarly() {
-		// a request in the message of the release would leave no gap for foreign clients
-		this.precedingRelease.thenRun(() -> {
-			if (this.rounds == 0) {
-				this.schedule.shortenWaitTo(Duration.ZERO);
-			}
-		}).exceptionally(EventLoop::logFailure);
+	public void recheckReservation() {
+		LostRound lost = this.sharedResult;
+		if (lost != null && lost.verdict() == Verdict.RESERVED && !lost.lastsUntilRelease()) {
+			this.sharedResult = null;
+			this.schedule.shortenWaitTo(Duration.ZERO);
+		}
 	}
 
 	public boolean isFirstRoundInLimiter() {
@@ -337,7 +323,7 @@ public final class Contender {
 			successor.ticketNanos = this.ticketNanos;
 			successor.policy.inheritSplitVotes(this.policy);
 		}
-		// a round without a quorum has left the queues, but an abandoned one may not have
+		// after NO_QUORUM, the release of the round has left the queues
 		else if (lost == null || lost.verdict() != Verdict.NO_QUORUM) {
 			LockRequest request = newRequest(1);
 			this.quorum.masters().forEach((master) -> master.leaveQueues(request));

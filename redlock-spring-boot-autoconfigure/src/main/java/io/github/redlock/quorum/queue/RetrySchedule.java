@@ -20,13 +20,10 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 
-import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.Master;
-import io.github.redlock.quorum.master.PendingRequest;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.Timer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Schedules the rounds of a {@link Contender}, one at a time. Between two of them, it
@@ -36,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * That is a second after the last round began, and replies and announcements can only
  * make it earlier. The wait ends at once if a majority of the masters is ready: each has
  * announced that this process is next, or has granted the last round.
- * <li>Otherwise, it <i>pauses</i> for a time that no announcement shortens: a random
- * back-off if masters have failed, or a gap for a foreign holder.
+ * <li>If masters have failed, it <i>backs off</i> for a random time, which no
+ * announcement shortens.
  * </ul>
  * Announcements count from {@link #roundBegins()}, not from the start of the wait. So an
  * announcement that overtakes the replies is not missed.
@@ -62,9 +59,6 @@ final class RetrySchedule {
 
 	/** The masters on which this process may be next, since the last round began. */
 	private final BitSet ready = new BitSet();
-
-	/** The requests to join the queues, which would pile up for a slow master. */
-	private List<PendingRequest> joinRequests = List.of();
 
 	/** When the wait for a turn ends, by the monotonic clock. */
 	private long deadline;
@@ -92,44 +86,12 @@ final class RetrySchedule {
 	}
 
 	/**
-	 * Request the first round now.
+	 * Schedule the first round.
+	 * @param delay the time until then, which no announcement shortens
 	 */
-	void begin() {
+	void begin(Duration delay) {
 		this.announcements.register(this.keys, this);
-		roundIsDue();
-	}
-
-	/**
-	 * Schedule the first round after this process has released the lock. Asking at once
-	 * would only delay the waiting processes, so this process joins their queue, and
-	 * awaits its turn. The replies of the masters count as announcements. After a recent
-	 * foreign holder, it also joins the queue, but waits for one node timeout, so that
-	 * the foreign client can acquire the lock.
-	 * @param longest the maximum wait before the round
-	 */
-	void rejoinQueues(LockRequest request, Duration longest) {
-		this.announcements.register(this.keys, this);
-		setDeadline(POLL_INTERVAL);
-		this.joinRequests = this.quorum.masters()
-			.stream()
-			.map((master) -> master.joinQueues(request, (ahead) -> joined(master, ahead)))
-			.toList();
-		if (this.announcements.hadForeignHolder(this.keys)) {
-			pauseFor(Durations.min(this.quorum.nodeTimeout(), longest));
-		}
-		else {
-			awaitDeadline(longest);
-		}
-	}
-
-	private void joined(Master master, @Nullable Integer ahead) {
-		if (ahead == null) {
-			// the master has failed, so it may announce nothing to this process
-			shortenWaitTo(this.quorum.nodeTimeout());
-		}
-		else {
-			announced(master, ahead);
-		}
+		startTimer(delay);
 	}
 
 	/**
@@ -141,17 +103,18 @@ final class RetrySchedule {
 	}
 
 	// ignores announcements, which the release of the lost round itself can cause
-	void pauseFor(Duration pause) {
-		startTimer(Durations.min(pause, POLL_INTERVAL));
+	void backOff(Duration delay) {
+		startTimer(Durations.min(delay, POLL_INTERVAL));
 	}
 
 	void awaitTurn(Duration longest, List<Master> granted, boolean foreignHolder) {
 		if (foreignHolder && this.foreignReleases == Timer.Cancellable.NONE) {
 			this.foreignReleases = this.announcements.subscribeToReleases(this.keys, this::markReady);
 		}
-		// first, since the wait may end at once
 		granted.forEach(this::markReady);
-		awaitDeadline(longest);
+		shortenWaitTo(longest);
+		this.awaitingTurn = true;
+		startTimer(untilDeadline());
 	}
 
 	void announced(Master master, int ahead) {
@@ -165,8 +128,8 @@ final class RetrySchedule {
 
 	/**
 	 * Count a master on which this process may be next: it has announced that, or granted
-	 * the last round; a foreign holder has released the lock there; or a message was
-	 * missed.
+	 * the last round; a release there has reached the subscription for a foreign holder;
+	 * or a message was missed.
 	 */
 	void markReady(Master master) {
 		this.ready.set(master.index());
@@ -178,7 +141,7 @@ final class RetrySchedule {
 
 	/**
 	 * Move the deadline closer. During a round, this shortens the wait for a turn that
-	 * follows it. A pause is never shortened.
+	 * follows it. A back-off is never shortened.
 	 * @param limit the time from now; zero ends a current wait within this call
 	 */
 	void shortenWaitTo(Duration limit) {
@@ -188,13 +151,6 @@ final class RetrySchedule {
 				startTimer(limit);
 			}
 		}
-	}
-
-	private void awaitDeadline(Duration longest) {
-		Duration wait = Durations.min(longest, untilDeadline());
-		setDeadline(wait);
-		this.awaitingTurn = true;
-		startTimer(wait);
 	}
 
 	private void setDeadline(Duration fromNow) {
@@ -230,11 +186,7 @@ final class RetrySchedule {
 		this.announcements.unregister(this.keys, this);
 		this.awaitingTurn = false;
 		this.timer.cancel();
-		this.joinRequests.forEach(PendingRequest::withdraw);
-		if (this.foreignReleases != Timer.Cancellable.NONE) {
-			this.foreignReleases.cancel();
-			this.announcements.rememberForeignHolder(this.keys);
-		}
+		this.foreignReleases.cancel();
 	}
 
 }

@@ -34,11 +34,11 @@
  * <li>{@code RetrySchedule} begins the next round once a majority is <b>ready</b>: each
  * has announced that this process is next, or has granted the last round. A restored
  * subscription counts, too, since an announcement may have been missed.
- * <li>Otherwise, the process asks when the lease expires, and after a second at the
- * latest. If only a minority is ready, or others are ahead, an announcement limits the
- * wait to one node timeout, plus one for each process ahead. A round that follows a
- * refusal by a holder, with no announcement since, is a <b>poll</b>: under load, it waits
- * behind other rounds.
+ * <li>Otherwise, the process asks when the lease or the reservation expires, and after a
+ * second at the latest. If only a minority is ready, or others are ahead, an announcement
+ * limits the wait to one node timeout, plus one for each process ahead. A round that
+ * follows a refusal by a holder, with no announcement since, is a <b>poll</b>: under
+ * load, it waits behind other rounds.
  * <li>If another process asks for the free lock, it is <b>reserved</b> for the first one,
  * which may have crashed. The master summons it with another announcement. If the
  * reservation expires, that one is <b>evicted</b> from the queue until it asks again.
@@ -47,9 +47,8 @@
  * <li>If the winner has waited behind a caller of its process, or one waits behind it,
  * the round allocates a <b>token range</b>. The lock then passes on to the successor, the
  * next caller for the same keys, with the next token. At the end of this <b>batch</b>
- * ({@link io.github.redlock.quorum.round.Grant}), the lock is released. Along with the
- * release, the process takes a new ticket for its next caller, and <b>rejoins</b> the
- * queue. The replies count as announcements, so that caller usually needs a single round.
+ * ({@link io.github.redlock.quorum.round.Grant}), the lock is released. The next caller
+ * asks with a new ticket, like any other.
  * <li>In a <b>split vote</b>, each contender wins only a minority. They release it, stay
  * in the queues, and the smallest ticket wins the next round. A round waits only briefly
  * for slow masters that could decide it. That time grows with each split vote in a row,
@@ -63,15 +62,16 @@
  * it passes that on to a successor instead. One for several keys must have arrived before
  * the ticket was taken.
  * <li>A caller that times out behind others reports their <b>shared result</b>, the last
- * lost round. If there is none yet, or they are about to leave, it waits briefly
- * ({@code QueueTimeout}).
+ * lost round. If there is none yet, or only a reservation, or they are about to leave, it
+ * waits briefly ({@code QueueTimeout}).
  * <li>A caller whose wait time has elapsed gets <b>extra rounds</b> unless a majority
  * names the same holder, or masters fail or answer too late. Their limit suffices to
  * resolve a split vote, and to evict crashed processes. Otherwise, all contenders could
  * fail on a free lock.
  * <li>A <b>foreign holder</b>, such as Redisson, ignores the queue. A caller that waits
- * for one listens to the releases of its first 16 keys. Its process then <b>pauses</b>
- * after each batch.
+ * for one listens to the releases of its first 16 keys. If configured, a process
+ * <b>pauses</b> after each batch, or such a client could never acquire a key that its
+ * callers always want.
  * </ul>
  * Round, owner, lease, fencing token, the timeouts and the limiter are needed for any
  * lock, contended or not. They are explained in {@link io.github.redlock.quorum}.

@@ -16,7 +16,6 @@
 
 package io.github.redlock.quorum.queue;
 
-import java.lang.ref.WeakReference;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -24,15 +23,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.github.redlock.quorum.QuorumObserver;
-import io.github.redlock.quorum.master.ErrorReplyException;
 import io.github.redlock.quorum.master.LockNode;
-import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.QuorumSettings;
 import io.github.redlock.quorum.time.Clocks;
@@ -45,7 +41,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /**
  * Tests for the time at which an acquisition asks three masters again, where the test
@@ -254,7 +249,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 		beginRound(waiting);
 		waiting.roundBegins();
 		announceAll(0);
-		waiting.pauseFor(LONG);
+		waiting.backOff(LONG);
 		announceAll(0);
 		assertThat(this.asked).isZero();
 	}
@@ -314,67 +309,6 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	@Test
-	void pausesAfterABatchIfItHasMetAForeignHolder() {
-		meetForeignHolder();
-		rejoin();
-		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT);
-		this.nodes.forEach((node) -> node.ahead.complete(0));
-		assertThat(this.asked).isZero();
-		rejoin(NODE_TIMEOUT.dividedBy(2));
-		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT.dividedBy(2));
-	}
-
-	@Test
-	void forgetsAForeignHolderAfterTenSeconds() {
-		meetForeignHolder();
-		this.nanos += Duration.ofSeconds(10).toNanos();
-		rejoin();
-		this.nodes.forEach((node) -> node.ahead.complete(0));
-		assertThat(this.asked).isOne();
-	}
-
-	private void meetForeignHolder() {
-		RetrySchedule waiting = refused();
-		waiting.awaitTurn(LONG, List.of(), true);
-		waiting.end();
-	}
-
-	@Test
-	void asksAtOnceIfAMajorityHasNobodyAheadAfterARelease() {
-		rejoin();
-		this.nodes.get(0).ahead.complete(0);
-		assertThat(this.asked).isZero();
-		this.nodes.get(2).ahead.complete(0);
-		assertThat(this.asked).isOne();
-	}
-
-	@Test
-	void leavesTimeToEachProcessAheadAfterARelease() {
-		rejoin();
-		this.nodes.forEach((node) -> node.ahead.complete(3));
-		assertThat(this.asked).isZero();
-		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT.multipliedBy(4));
-		announceAll(0);
-		assertThat(this.asked).isOne();
-	}
-
-	@Test
-	void asksSoonIfItCannotRejoinAQueue() {
-		rejoin();
-		this.nodes.get(0).ahead.completeExceptionally(new ErrorReplyException("OOM"));
-		assertThat(this.asked).isZero();
-		assertThat(lastPause()).isEqualTo(NODE_TIMEOUT);
-	}
-
-	private void rejoin() {
-		rejoin(LONG);
-	}
-
-	private void rejoin(Duration longest) {
-		schedule(KEYS).rejoinQueues(new LockRequest(KEYS, "this", LONG).withTicket(1), longest);
-	}
-
-	@Test
 	void doesNotAskAfterItHasEnded() {
 		RetrySchedule waiting = refused();
 		waiting.end();
@@ -396,33 +330,14 @@ class WaitingBetweenRoundsTests implements Clocks {
 		assertThat(this.asked).isOne();
 	}
 
-	@Test
-	void remembersAForeignHolderWithoutKeepingAllKeysInMemory() {
-		WeakReference<String> lastKey = rememberForeignHolder(thousandKeys());
-		await().until(() -> {
-			System.gc();
-			return lastKey.get() == null;
-		});
-		assertThat(this.announcements.hadForeignHolder(thousandKeys())).isTrue();
-	}
-
-	private WeakReference<String> rememberForeignHolder(List<String> keys) {
-		this.announcements.rememberForeignHolder(keys);
-		return new WeakReference<>(keys.get(keys.size() - 1));
-	}
-
-	private static List<String> thousandKeys() {
-		return IntStream.range(0, 1000).mapToObj((i) -> "key:" + i).toList();
-	}
-
 	private void beginRound(RetrySchedule schedule) {
-		schedule.pauseFor(Duration.ZERO);
+		schedule.backOff(Duration.ZERO);
 		this.asked = 0;
 	}
 
 	private RetrySchedule begun() {
 		RetrySchedule schedule = schedule(KEYS);
-		schedule.begin();
+		schedule.begin(Duration.ZERO);
 		this.asked = 0;
 		return schedule;
 	}
@@ -444,7 +359,7 @@ class WaitingBetweenRoundsTests implements Clocks {
 
 	private RetrySchedule withManyKeys() {
 		RetrySchedule schedule = schedule(IntStream.range(0, 1000).mapToObj((i) -> "key:" + i).toList());
-		schedule.begin();
+		schedule.begin(Duration.ZERO);
 		schedule.roundBegins();
 		return schedule;
 	}
@@ -497,8 +412,6 @@ class WaitingBetweenRoundsTests implements Clocks {
 
 		private final List<Runnable> subscribed = new ArrayList<>();
 
-		private final CompletableFuture<Integer> ahead = new CompletableFuture<>();
-
 		private int subscribedKeys;
 
 		private LockNode proxy() {
@@ -518,9 +431,6 @@ class WaitingBetweenRoundsTests implements Clocks {
 				this.subscribedKeys += ((List<?>) arguments[0]).size();
 				this.releaseListeners.add((Runnable) arguments[1]);
 				return (Timer.Cancellable) () -> this.releaseListeners.remove((Runnable) arguments[1]);
-			}
-			if (method.getName().equals("joinQueues")) {
-				return this.ahead;
 			}
 			if (method.isDefault()) {
 				return InvocationHandler.invokeDefault(proxy, method, arguments);
