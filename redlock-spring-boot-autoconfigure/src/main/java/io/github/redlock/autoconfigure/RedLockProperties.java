@@ -95,10 +95,10 @@ public class RedLockProperties {
 	private Duration maxLease = Duration.ofMinutes(1);
 
 	/**
-	 * Time for which this instance does not request a lock that it has released, although
-	 * further callers wait for it. Set it to 50ms while plain Redisson clients compete
-	 * for keys that are always wanted, or they starve. It reduces the throughput of all
-	 * contended locks.
+	 * Time that a waiting caller leaves a lock free after another caller in this instance
+	 * has released it, up to a second. Set it to 50ms while plain Redisson clients
+	 * compete for keys that are always wanted, or they starve. It reduces the throughput
+	 * of all contended locks.
 	 */
 	private Duration batchPause = Duration.ZERO;
 

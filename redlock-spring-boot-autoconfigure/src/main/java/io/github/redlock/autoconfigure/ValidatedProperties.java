@@ -42,6 +42,8 @@ class ValidatedProperties {
 
 	private static final Duration MAX_CONNECT_TIMEOUT = Duration.ofMinutes(5);
 
+	private static final Duration MAX_BATCH_PAUSE = Duration.ofSeconds(1);
+
 	/** How long a replaced primary may still grant leases. */
 	private static final Duration FAILOVER_GRACE = Duration.ofSeconds(10);
 
@@ -215,12 +217,16 @@ class ValidatedProperties {
 			throw tooLong("redlock.retry.min-delay", minDelay, DEFAULTS.getRetry().getMinDelay(),
 					"redlock.retry.max-delay", maxDelay);
 		}
-		if (properties.getBatchPause().isNegative()) {
-			throw new InvalidRedLockPropertyException("redlock.batch-pause", properties.getBatchPause(),
-					"It is negative", "Remove it, or write '50ms' while plain Redisson clients use the same keys.");
-		}
 		return new QuorumSettings(nodeTimeout, minDelay, maxDelay, properties.getMaxLease(),
-				properties.getBatchPause());
+				batchPause(properties.getBatchPause()));
+	}
+
+	private static Duration batchPause(Duration pause) {
+		if (pause.isNegative()) {
+			throw new InvalidRedLockPropertyException("redlock.batch-pause", pause, "It is negative",
+					"Remove it, or write '50ms' while plain Redisson clients use the same keys.");
+		}
+		return pause.isZero() ? pause : atMost("redlock.batch-pause", pause, MAX_BATCH_PAUSE);
 	}
 
 	private static LockOptions defaultOptions(RedLockProperties properties) {

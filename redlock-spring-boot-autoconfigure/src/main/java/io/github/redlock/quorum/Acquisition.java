@@ -249,8 +249,7 @@ final class Acquisition implements Contender.Caller {
 	}
 
 	/**
-	 * Leave the queues of this process. The next callers ask the masters, unless the lock
-	 * was passed on.
+	 * Leave the queues of this process, and let the next callers ask the masters.
 	 */
 	void leaveLocalQueues() {
 		leaveLocalQueues(Duration.ZERO);
@@ -258,10 +257,8 @@ final class Acquisition implements Contender.Caller {
 
 	private void leaveLocalQueues(Duration pauseOfNext) {
 		for (Acquisition next : this.context.callers().leave(this)) {
-			if (next.held == null) {
-				next.queueTimeout.stop();
-				next.runOrFail(() -> next.contender.begin(pauseOfNext));
-			}
+			next.queueTimeout.stop();
+			next.runOrFail(() -> next.contender.begin(pauseOfNext));
 		}
 	}
 
@@ -272,8 +269,12 @@ final class Acquisition implements Contender.Caller {
 	 */
 	CompletableFuture<Void> passOnOrRelease(Grant grant, Supplier<CompletableFuture<Void>> release) {
 		Acquisition successor = successor();
-		boolean passedOn = successor != null && successor.tryContinueBatch(grant);
-		CompletableFuture<Void> released = passedOn ? Futures.done() : release.get();
+		if (successor != null && successor.tryContinueBatch(grant)) {
+			// it has the same keys, so no other caller becomes the first
+			this.context.callers().leave(this);
+			return Futures.done();
+		}
+		CompletableFuture<Void> released = release.get();
 		leaveLocalQueues(this.quorum.settings().batchPause());
 		return released;
 	}

@@ -131,8 +131,7 @@ final class QueueTimeout {
 	 * to find out who holds the lock.
 	 */
 	private static boolean isPending(Acquisition predecessor) {
-		LostRound result = predecessor.contender().sharedResult();
-		boolean resolved = result != null && result.holderResolved().isDone();
+		boolean resolved = predecessor.contender().isResultResolved();
 		return !predecessor.isDoneWaiting() && (!predecessor.hasTimeLeft() || !resolved);
 	}
 

@@ -198,6 +198,8 @@ class RedLockPropertiesTests {
 						"write '50ms'"),
 				Arguments.of(new String[] { NODES, "redlock.batch-pause=50" },
 						"'redlock.batch-pause' has the value '50'", "'10s'"),
+				Arguments.of(new String[] { NODES, "redlock.batch-pause=50s" }, "'redlock.batch-pause' has the value",
+						"'1s'"),
 				Arguments.of(new String[] { NODES, "redlock.retry.max-delay=1ms" },
 						"'redlock.retry.max-delay' has the value", "Raise it"),
 				Arguments.of(new String[] { NODES, "redlock.transaction.on-active=later" },

@@ -132,6 +132,16 @@ class EndOfBatchTests {
 	}
 
 	@Test
+	void callerReportsTheReservationIfThisRoundCannotBegin() {
+		acquireElsewhere();
+		release(this.holder);
+		this.world.exhaustLimiter(this.process);
+		CompletableFuture<Lease> attempt = askOnce();
+		this.world.run(Duration.ofMillis(100));
+		assertThat(failureOf(attempt)).hasMessageContaining("reserved for another process");
+	}
+
+	@Test
 	void callerThatAwaitsThisRoundAsksItselfIfTheSuccessorIsCancelled() {
 		acquireElsewhere();
 		release(this.holder);

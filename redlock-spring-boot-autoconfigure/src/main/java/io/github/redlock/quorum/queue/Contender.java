@@ -80,6 +80,9 @@ public final class Contender {
 
 	private @Nullable LostRound sharedResult;
 
+	/** Whether a round was requested to replace the shared result. */
+	private boolean rechecking;
+
 	private final Set<Runnable> progressListeners = new LinkedHashSet<>();
 
 	/** Whether a release was announced, or may have been missed, since the last round. */
@@ -236,6 +239,7 @@ public final class Contender {
 
 	private void share(LostRound lost) {
 		this.sharedResult = lost;
+		this.rechecking = false;
 		lost.holderResolved().thenRun(this::notifyListeners).exceptionally(EventLoop::logFailure);
 	}
 
@@ -277,15 +281,22 @@ public final class Contender {
 	}
 
 	/**
-	 * If the shared result is a reservation, discard it and ask again now. The first
-	 * process has probably acquired the lock since, and masters announce no grants.
+	 * If the shared result is a reservation, ask again now. The first process has
+	 * probably acquired the lock since, and masters announce no grants.
 	 */
 	public void recheckReservation() {
 		LostRound lost = this.sharedResult;
-		if (lost != null && lost.verdict() == Verdict.RESERVED && !lost.lastsUntilRelease()) {
-			this.sharedResult = null;
+		if (lost != null && lost.verdict() == Verdict.RESERVED && !lost.lastsUntilRelease() && !this.rechecking) {
+			this.rechecking = true;
 			this.schedule.shortenWaitTo(Duration.ZERO);
 		}
+	}
+
+	/**
+	 * Return whether there is a shared result that is not about to change.
+	 */
+	public boolean isResultResolved() {
+		return this.sharedResult != null && !this.rechecking && this.sharedResult.holderResolved().isDone();
 	}
 
 	public boolean isFirstRoundInLimiter() {
