@@ -67,6 +67,17 @@ class EndOfBatchTests {
 	}
 
 	@Test
+	void doesNotAskAtTheEndOfAReservationIfTheQueueHasAdvanced() {
+		List<CompletableFuture<Lease>> others = Stream.generate(this::acquireElsewhere).limit(2).toList();
+		release(this.holder);
+		this.world.run(Duration.ofMillis(50));
+		release(others.get(0));
+		int requests = this.world.requests();
+		this.world.run(Duration.ofMillis(99));
+		assertThat(this.world.requests()).isEqualTo(requests);
+	}
+
+	@Test
 	void isAheadOfProcessesThatAskLater() {
 		CompletableFuture<Lease> next = acquireElsewhere();
 		release(this.holder);

@@ -231,7 +231,7 @@ public final class Contender {
 			// The estimate counts missing replies as free, so it awaits them or their
 			// timeouts. If the next round has begun by then, it can only cause an early
 			// one.
-			Runnable askWhenFree = () -> this.schedule.shortenWaitTo(replies.majorityFreeAfter());
+			Runnable askWhenFree = () -> this.schedule.expectExpiry(replies.majorityFreeAfter());
 			lost.holderResolved().thenRun(() -> this.caller.runOrFail(askWhenFree));
 		}
 		this.schedule.awaitTurn(longest, replies.masters(Granted.class::isInstance), replies.hasForeignHolder());

@@ -24,15 +24,17 @@ import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.Timer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Schedules the rounds of a {@link Contender}, one at a time. Between two of them, it
  * waits in one of two ways:
  * <ul>
  * <li>After a refusal, even in a split vote, it <i>awaits its turn</i> until a deadline.
- * That is a second after the last round began, and replies and announcements can only
- * make it earlier. The wait ends at once if a majority of the masters is ready: each has
- * announced that this process is next, or has granted the last round.
+ * That is a second after the last round began, and announcements can only make it
+ * earlier. The wait also ends if the lock may have expired. It ends at once if a majority
+ * of the masters is ready: each has announced that this process is next, or has granted
+ * the last round.
  * <li>If masters have failed, it <i>backs off</i> for a random time, which no
  * announcement shortens.
  * </ul>
@@ -63,7 +65,10 @@ final class RetrySchedule {
 	/** When the wait for a turn ends, by the monotonic clock. */
 	private long deadline;
 
-	/** Whether the timer runs until the deadline. This ends when a round is due. */
+	/** When the lock may expire, if that ends the wait before the deadline. */
+	private @Nullable Long expiry;
+
+	/** Whether the timer runs until one of these. This ends when a round is due. */
 	private boolean awaitingTurn;
 
 	private Timer.Cancellable timer = Timer.Cancellable.NONE;
@@ -99,6 +104,7 @@ final class RetrySchedule {
 	 */
 	void roundBegins() {
 		this.ready.clear();
+		this.expiry = null;
 		setDeadline(POLL_INTERVAL);
 	}
 
@@ -114,11 +120,26 @@ final class RetrySchedule {
 		granted.forEach(this::markReady);
 		shortenWaitTo(longest);
 		this.awaitingTurn = true;
-		startTimer(untilDeadline());
+		restartTimer();
+	}
+
+	/**
+	 * End the wait when the lease or the reservation that a round has found expires. An
+	 * announcement cancels that, since the lock has been released by then.
+	 */
+	void expectExpiry(Duration delay) {
+		if (delay.compareTo(untilDue()) < 0) {
+			this.expiry = this.quorum.clocks().nanoTime() + delay.toNanos();
+			restartTimer();
+		}
 	}
 
 	void announced(Master master, int ahead) {
 		this.onMayBeFree.run();
+		if (this.expiry != null) {
+			this.expiry = null;
+			restartTimer();
+		}
 		// the processes ahead may have crashed, or other masters may be down
 		shortenWaitTo(Durations.multiply(this.quorum.nodeTimeout(), ahead + 1));
 		if (ahead == 0) {
@@ -145,20 +166,29 @@ final class RetrySchedule {
 	 * @param limit the time from now; zero ends a current wait within this call
 	 */
 	void shortenWaitTo(Duration limit) {
-		if (limit.compareTo(untilDeadline()) <= 0) {
+		if (limit.compareTo(until(this.deadline)) <= 0) {
 			setDeadline(limit);
-			if (this.awaitingTurn) {
-				startTimer(limit);
-			}
+			restartTimer();
 		}
+	}
+
+	private void restartTimer() {
+		if (this.awaitingTurn) {
+			startTimer(untilDue());
+		}
+	}
+
+	private Duration untilDue() {
+		Duration wait = until(this.deadline);
+		return (this.expiry != null) ? Durations.min(wait, until(this.expiry)) : wait;
 	}
 
 	private void setDeadline(Duration fromNow) {
 		this.deadline = this.quorum.clocks().nanoTime() + fromNow.toNanos();
 	}
 
-	private Duration untilDeadline() {
-		return Duration.ofNanos(Math.max(0, this.deadline - this.quorum.clocks().nanoTime()));
+	private Duration until(long time) {
+		return Duration.ofNanos(Math.max(0, time - this.quorum.clocks().nanoTime()));
 	}
 
 	private void startTimer(Duration delay) {
