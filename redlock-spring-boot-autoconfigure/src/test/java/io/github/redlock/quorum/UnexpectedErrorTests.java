@@ -95,6 +95,17 @@ class UnexpectedErrorTests {
 			.anySatisfy((failure) -> assertThat(failure).hasMessageContaining("an unexpected error"));
 	}
 
+	@ParameterizedTest
+	@EnumSource(names = { "WALL_CLOCK", "MONOTONIC_CLOCK" })
+	void callerAsksItselfIfAnErrorFailsTheOneAheadOfIt(Source source) {
+		List<Throwable> failures = IntStream.rangeClosed(1, 20)
+			.mapToObj((use) -> new Scenario(source, use).failureBehindFailedSuccessor())
+			.filter(Objects::nonNull)
+			.toList();
+		assertThat(failures).isNotEmpty()
+			.allSatisfy((failure) -> assertThat(failure).hasMessageContaining("is held elsewhere"));
+	}
+
 	@Test
 	void errorAfterAScheduledRenewalIsLogged() {
 		PausedWorld world = new PausedWorld();
@@ -212,6 +223,21 @@ class UnexpectedErrorTests {
 			this.world.run(Duration.ofMillis(10));
 			assertThat(attempt).isDone();
 			return attempt.handle((lease, failure) -> failure).join();
+		}
+
+		/**
+		 * Ask once behind a successor that has found the lock reserved after a batch.
+		 * @return the failure of that attempt, or {@code null} if the error has spared
+		 * the successor
+		 */
+		@Nullable Throwable failureBehindFailedSuccessor() {
+			holdFor(10);
+			this.world.run(Duration.ofMillis(5));
+			CompletableFuture<Lease> successor = this.locks.acquireAsync(KEYS, OPTIONS);
+			this.other.acquireAsync(KEYS, OPTIONS);
+			this.world.run(Duration.ofMillis(15));
+			Throwable failure = failureOfSingleAttempt();
+			return successor.isCompletedExceptionally() ? failure : null;
 		}
 
 		private CompletableFuture<Lease> holdFor(int millis) {

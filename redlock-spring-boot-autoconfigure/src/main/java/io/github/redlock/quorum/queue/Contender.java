@@ -281,14 +281,16 @@ public final class Contender {
 	}
 
 	/**
-	 * If the shared result is a reservation, ask again now. The first process has
-	 * probably acquired the lock since, and masters announce no grants.
+	 * If the shared result is a reservation, ask again. The first process has probably
+	 * acquired the lock since, and masters announce no grants. The round begins in a
+	 * later task, since a failure would change the local queues.
 	 */
 	public void recheckReservation() {
 		LostRound lost = this.sharedResult;
 		if (lost != null && lost.verdict() == Verdict.RESERVED && !lost.lastsUntilRelease() && !this.rechecking) {
 			this.rechecking = true;
-			this.schedule.shortenWaitTo(Duration.ZERO);
+			Runnable askNow = () -> this.schedule.shortenWaitTo(Duration.ZERO);
+			this.quorum.loop().execute(() -> this.caller.runOrFail(askNow));
 		}
 	}
 
