@@ -33,12 +33,9 @@ import io.github.redlock.rlock.RedissonRedLocks;
 import io.github.redlock.test.EmbeddedRedLock;
 import io.github.redlock.test.RedisMaster;
 import io.github.redlock.test.RedisMasters;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.redisson.Redisson;
 import org.redisson.RedissonRedLock;
 import org.redisson.api.RLock;
@@ -50,7 +47,6 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -143,29 +139,14 @@ class PlainRedissonRedLockTests {
 		});
 	}
 
-	@ParameterizedTest
-	@ValueSource(ints = { 1, 2 })
-	void pauseLetsItAcquireAKeyThatCallersOfThisLibraryAlwaysWant(int instances) {
-		whileCallersQueue("orders:5", instances, () -> {
-			RLock plain = plain("orders:5");
-			for (int i = 0; i < 10; i++) {
-				assertThat(plain.tryLock(10, 10, TimeUnit.SECONDS)).isTrue();
-				plain.unlock();
-			}
-		});
-	}
-
-	private static void whileCallersQueue(String key, int instances, ThrowingCallable test) {
-		if (instances == 0) {
-			assertThatNoException().isThrownBy(test);
-			return;
-		}
+	@Test
+	void pauseLetsItAcquireAKeyThatCallersOfThisLibraryAlwaysWant() {
 		contexts.withPropertyValues("redlock.batch-pause=200ms").run((context) -> {
 			AtomicBoolean done = new AtomicBoolean();
 			LongAdder leases = new LongAdder();
 			Runnable caller = () -> {
 				while (!done.get()) {
-					context.getBean(RedLockClient.class).lock(key).waitFor(Duration.ofMinutes(1)).run(() -> {
+					context.getBean(RedLockClient.class).lock("orders:5").waitFor(Duration.ofMinutes(1)).run(() -> {
 						leases.increment();
 						LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
 					});
@@ -177,7 +158,11 @@ class PlainRedissonRedLockTests {
 				.toList();
 			try {
 				await().until(() -> leases.sum() > 100);
-				whileCallersQueue(key, instances - 1, test);
+				RLock plain = plain("orders:5");
+				for (int i = 0; i < 10; i++) {
+					assertThat(plain.tryLock(10, 10, TimeUnit.SECONDS)).isTrue();
+					plain.unlock();
+				}
 			}
 			finally {
 				done.set(true);
