@@ -204,8 +204,9 @@ final class Acquisition implements Contender.Caller {
 
 	/**
 	 * End after a cancellation. If there is a successor, the current round finishes
-	 * first, and a lock that it wins is passed on. If that round were abandoned, none
-	 * would finish while callers are cancelled faster than the masters reply.
+	 * first, and a lock that it wins is passed on or released. If that round were
+	 * abandoned, none would finish while callers are cancelled faster than the masters
+	 * reply.
 	 */
 	private void cancel(Throwable failure) {
 		Round round = this.contender.lastRound();
@@ -304,7 +305,7 @@ final class Acquisition implements Contender.Caller {
 	}
 
 	Optional<LockWaiter> waiter() {
-		return this.doneWaiting ? Optional.empty()
+		return (this.doneWaiting || isCancelled()) ? Optional.empty()
 				: Optional.of(LockWaiter.of(this.options.name(), this.keys, elapsed(), this.context));
 	}
 
@@ -322,8 +323,11 @@ final class Acquisition implements Contender.Caller {
 		return this.options.waitFor().minus(elapsed());
 	}
 
-	boolean hasTimeLeft() {
-		return timeLeft().compareTo(Duration.ZERO) > 0;
+	// a cancelled caller leaves when its round ends, which may take long in an outage
+	boolean isAboutToLeave() {
+		LostRound result = this.contender.sharedResult();
+		boolean outage = result != null && result.verdict().isWithoutQuorum();
+		return (isCancelled() && !outage) || timeLeft().compareTo(Duration.ZERO) <= 0;
 	}
 
 	private Duration elapsed() {

@@ -122,7 +122,7 @@ final class QueueTimeout {
 		CallerQueues<Acquisition> callers = this.context.callers();
 		return callers.ahead(this.caller)
 			.stream()
-			.filter((ahead) -> callers.isFirstForAllKeys(ahead) || !ahead.hasTimeLeft())
+			.filter((ahead) -> callers.isFirstForAllKeys(ahead) || ahead.isAboutToLeave())
 			.toList();
 	}
 
@@ -132,7 +132,7 @@ final class QueueTimeout {
 	 */
 	private static boolean isPending(Acquisition predecessor) {
 		boolean resolved = predecessor.contender().isResultResolved();
-		return !predecessor.isDoneWaiting() && (!predecessor.hasTimeLeft() || !resolved);
+		return !predecessor.isDoneWaiting() && (predecessor.isAboutToLeave() || !resolved);
 	}
 
 	/**

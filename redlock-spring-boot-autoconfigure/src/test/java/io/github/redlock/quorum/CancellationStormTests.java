@@ -124,6 +124,33 @@ class CancellationStormTests {
 	}
 
 	@Test
+	void singleAttemptBehindACancelledCallerAcquiresALockThatWasReleased() {
+		this.fleet.raiseLatencyTo(Duration.ofMillis(2));
+		CompletableFuture<Lease> holder = this.other.acquireAsync(KEY, PATIENT);
+		this.time.run(Duration.ofMillis(10));
+		CompletableFuture<Lease> first = this.overloaded.acquireAsync(KEY, PATIENT);
+		CompletableFuture<Lease> successor = this.overloaded.acquireAsync(KEY, PATIENT);
+		this.time.run(Duration.ofMillis(10));
+		holder.join().closeAsync();
+		// the announcements have begun the next round
+		this.time.run(Duration.ofMillis(5));
+		assertThat(first.cancel(false)).isTrue();
+		successor.cancel(false);
+		CompletableFuture<Lease> attempt = this.overloaded.acquireAsync(KEY, PATIENT.withWaitFor(Duration.ZERO));
+		this.time.run(Duration.ofMillis(10));
+		assertThat(attempt).isCompleted();
+	}
+
+	@Test
+	void cancelledCallerIsNotListedAsWaitingWhileItsRoundFinishes() {
+		this.fleet.raiseLatencyTo(Duration.ofMillis(2));
+		CompletableFuture<Lease> first = this.overloaded.acquireAsync(KEY, PATIENT);
+		this.overloaded.acquireAsync(KEY, PATIENT);
+		first.cancel(false);
+		assertThat(this.overloaded.waiting()).hasSize(1);
+	}
+
+	@Test
 	void successorInheritsThePlaceInTheQueuesIfTheRoundIsLost() {
 		this.fleet.raiseLatencyTo(Duration.ofMillis(2));
 		QuorumLocks later = this.fleet.start(1).get(0);

@@ -125,7 +125,8 @@ final class RetrySchedule {
 
 	/**
 	 * End the wait when the lease or the reservation that a round has found expires. An
-	 * announcement cancels that, since the lock has been released by then.
+	 * announcement cancels that, since it usually means that the lock has been released.
+	 * If it has not, the announcement still shortens the wait.
 	 */
 	void expectExpiry(Duration delay) {
 		if (delay.compareTo(untilDue()) < 0) {
