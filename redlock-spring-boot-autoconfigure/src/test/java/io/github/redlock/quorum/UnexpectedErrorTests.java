@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 import ch.qos.logback.classic.Level;
@@ -87,10 +88,7 @@ class UnexpectedErrorTests {
 
 	@Test
 	void callerDoesNotBlameTheMastersForAnErrorInItsRound() {
-		List<Throwable> failures = IntStream.rangeClosed(1, 10)
-			.mapToObj((use) -> new Scenario(Source.WALL_CLOCK, use).failureOfSingleAttempt())
-			.filter(Objects::nonNull)
-			.toList();
+		List<Throwable> failures = failuresOfFirstUses(10, Source.WALL_CLOCK, Scenario::failureOfSingleAttempt);
 		assertThat(failures).noneMatch(QuorumUnavailableException.class::isInstance)
 			.anySatisfy((failure) -> assertThat(failure).hasMessageContaining("an unexpected error"));
 	}
@@ -98,10 +96,7 @@ class UnexpectedErrorTests {
 	@ParameterizedTest
 	@EnumSource(names = { "WALL_CLOCK", "MONOTONIC_CLOCK" })
 	void callerAsksItselfIfAnErrorFailsTheOneAheadOfIt(Source source) {
-		List<Throwable> failures = IntStream.rangeClosed(1, 20)
-			.mapToObj((use) -> new Scenario(source, use).failureBehindFailedSuccessor())
-			.filter(Objects::nonNull)
-			.toList();
+		List<Throwable> failures = failuresOfFirstUses(20, source, Scenario::failureBehindFailedSuccessor);
 		assertThat(failures).isNotEmpty()
 			.allSatisfy((failure) -> assertThat(failure).hasMessageContaining("is held elsewhere"));
 	}
@@ -119,6 +114,14 @@ class UnexpectedErrorTests {
 			world.run(OPTIONS.lease().dividedBy(2));
 		}
 		assertThat(causes).containsExactly("expected");
+	}
+
+	private static List<Throwable> failuresOfFirstUses(int uses, Source source,
+			Function<Scenario, @Nullable Throwable> attempt) {
+		return IntStream.rangeClosed(1, uses)
+			.mapToObj((use) -> attempt.apply(new Scenario(source, use)))
+			.filter(Objects::nonNull)
+			.toList();
 	}
 
 	enum Source {
