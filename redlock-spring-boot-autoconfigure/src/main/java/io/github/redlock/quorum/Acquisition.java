@@ -197,6 +197,7 @@ final class Acquisition implements Contender.Caller {
 		}
 		this.held = held;
 		if (!this.outcome.complete(held)) {
+			// it was cancelled, so the lock is passed on or released
 			held.discard();
 		}
 		stopWaiting();
@@ -211,7 +212,8 @@ final class Acquisition implements Contender.Caller {
 	private void cancel(Throwable failure) {
 		Round round = this.contender.lastRound();
 		if (round != null && successor() != null) {
-			// the contender handles the verdict first; after a win, fail does nothing
+			// in a later task, once the contender has handled the verdict; after a win,
+			// fail does nothing
 			round.verdict().thenRun(() -> runOrFail(() -> this.quorum.loop().executeForCaller(() -> fail(failure))));
 		}
 		else {
