@@ -59,13 +59,14 @@ final class Acquisition implements Contender.Caller {
 
 	private final long start;
 
-	private final QuorumObserver.Acquiring observation;
-
 	private final Contender contender;
 
 	private final CompletableFuture<HeldLease> outcome = new CompletableFuture<>();
 
 	private final QueueTimeout queueTimeout;
+
+	/** Is replaced once it has received the outcome, so that it receives only one. */
+	private QuorumObserver.Acquiring observation;
 
 	/** Whether it began to wait behind other callers, so that a batch is likely. */
 	private boolean queuedLocally;
@@ -189,7 +190,7 @@ final class Acquisition implements Contender.Caller {
 	public void succeed(Grant grant) {
 		HeldLease held = new HeldLease(this.context, grant, this.options, this);
 		try {
-			held.begin(this.observation.acquired(held, this.contender.rounds()));
+			held.begin(takeObservation().acquired(held, this.contender.rounds()));
 		}
 		catch (RuntimeException | Error ex) {
 			held.discard();
@@ -215,6 +216,7 @@ final class Acquisition implements Contender.Caller {
 			// in a later task, once the contender has handled the verdict; after a win,
 			// fail does nothing
 			round.verdict().thenRun(() -> runOrFail(() -> this.quorum.loop().executeForCaller(() -> fail(failure))));
+			reportFailure(failure);
 		}
 		else {
 			fail(failure);
@@ -241,8 +243,14 @@ final class Acquisition implements Contender.Caller {
 	}
 
 	void reportFailure(Throwable failure) {
-		this.observation.failed(failure, this.contender.rounds());
+		takeObservation().failed(failure, this.contender.rounds());
 		this.outcome.completeExceptionally(failure);
+	}
+
+	private QuorumObserver.Acquiring takeObservation() {
+		QuorumObserver.Acquiring taken = this.observation;
+		this.observation = QuorumObserver.Acquiring.NONE;
+		return taken;
 	}
 
 	private void stopWaiting() {

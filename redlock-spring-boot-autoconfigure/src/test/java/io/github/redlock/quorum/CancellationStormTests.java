@@ -17,12 +17,15 @@
 package io.github.redlock.quorum;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 import io.github.redlock.Lease;
+import io.github.redlock.quorum.time.EventLoop;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -150,6 +153,26 @@ class CancellationStormTests {
 		assertThat(this.overloaded.waiting()).hasSize(1);
 	}
 
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void cancellationIsObservedOnceAndAtOnceHoweverTheRoundEnds(boolean held) {
+		Outcomes outcomes = new Outcomes();
+		QuorumLocks observed = this.fleet.start("observed", this.time,
+				new EventLoop(Runnable::run, this.time::schedule, () -> 0),
+				(keys, options) -> (options == PATIENT) ? QuorumObserver.Acquiring.NONE : outcomes);
+		if (held) {
+			this.other.acquireAsync(KEY, PATIENT);
+		}
+		this.time.run(Duration.ofMillis(10));
+		this.fleet.raiseLatencyTo(Duration.ofMillis(2));
+		CompletableFuture<Lease> first = observed.acquireAsync(KEY, PATIENT.withWaitFor(Duration.ZERO));
+		observed.acquireAsync(KEY, PATIENT);
+		first.cancel(false);
+		assertThat(outcomes.all).singleElement().isInstanceOf(CancellationException.class);
+		this.time.run(Duration.ofMillis(10));
+		assertThat(outcomes.all).hasSize(1);
+	}
+
 	@Test
 	void successorInheritsThePlaceInTheQueuesIfTheRoundIsLost() {
 		this.fleet.raiseLatencyTo(Duration.ofMillis(2));
@@ -197,6 +220,23 @@ class CancellationStormTests {
 			this.time.schedule(lease::closeAsync, WORK);
 		});
 		this.time.schedule(() -> arriveRegularly(caller), ARRIVAL_INTERVAL);
+	}
+
+	private static final class Outcomes implements QuorumObserver.Acquiring {
+
+		private final List<Object> all = new ArrayList<>();
+
+		@Override
+		public QuorumObserver.Holding acquired(Lease lease, int rounds) {
+			this.all.add(lease);
+			return QuorumObserver.Holding.NONE;
+		}
+
+		@Override
+		public void failed(Throwable failure, int rounds) {
+			this.all.add(failure);
+		}
+
 	}
 
 }
