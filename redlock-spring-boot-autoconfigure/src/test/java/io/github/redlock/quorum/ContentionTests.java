@@ -256,7 +256,7 @@ class ContentionTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "0, 25, 2", "5000, 25, 2", "0, 30, 3", "5000, 30, 3", "0, 49, 3", "5000, 49, 3" })
+	@CsvSource({ "5000, 8, 2", "0, 25, 2", "5000, 25, 2", "0, 30, 3", "5000, 30, 3", "0, 49, 3", "5000, 49, 3" })
 	void laterRoundWaitsForASlowMasterIfAnOrphanedLockSplitsTheVote(int waitMillis, int latencyMillis, int rounds) {
 		this.world.addFastMasters();
 		this.world.orphanLock("a");

@@ -227,13 +227,10 @@ public final class Contender {
 
 	private void awaitTurn(LostRound lost, Duration longest) {
 		Replies replies = lost.replies();
-		if (lost.verdict() != Verdict.SPLIT) {
-			// The estimate counts missing replies as free, so it awaits them or their
-			// timeouts. If the next round has begun by then, it can only cause an early
-			// one.
-			Runnable askWhenFree = () -> this.schedule.expectExpiry(replies.majorityFreeAfter());
-			lost.holderResolved().thenRun(() -> this.caller.runOrFail(askWhenFree));
-		}
+		// The estimate counts missing replies as free, so it awaits those that may name a
+		// holder. If the next round has begun by then, it can only cause an early one.
+		Runnable askWhenFree = () -> this.schedule.expectExpiry(replies.majorityFreeAfter());
+		lost.holderResolved().thenRun(() -> this.caller.runOrFail(askWhenFree));
 		this.schedule.awaitTurn(longest, replies.masters(Granted.class::isInstance), replies.hasForeignHolder());
 	}
 

@@ -33,20 +33,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class RetryPolicy {
 
+	/** Healthy masters may answer this far apart. */
+	private static final Duration FIRST_SPLIT_TIMEOUT = Duration.ofMillis(5);
+
 	/**
-	 * A first split vote waits a tenth of the node timeout for slow masters, and each
-	 * further one ten times as long. By default, the second one thus ends before the
-	 * masters evict its process.
+	 * By default, a second split vote still ends before the masters evict its process.
 	 */
 	private static final int SPLIT_TIMEOUT_FACTOR = 10;
-
-	/** Healthy masters may answer this far apart, however short the node timeout is. */
-	private static final Duration MIN_SPLIT_TIMEOUT = Duration.ofMillis(5);
-
-	/**
-	 * After a longer round, the next poll would be due before the others have released.
-	 */
-	private static final Duration MAX_FIRST_SPLIT_TIMEOUT = RetrySchedule.POLL_INTERVAL.dividedBy(2);
 
 	private final Quorum quorum;
 
@@ -88,12 +81,8 @@ final class RetryPolicy {
 		if (!lost.verdict().isContended()) {
 			return backOff();
 		}
-		if (lost.verdict() != Verdict.SPLIT) {
-			// replies and announcements shorten this wait
-			return RetrySchedule.POLL_INTERVAL;
-		}
 		// after a first split vote, the other contenders release their grants soon
-		return (this.splits == 1) ? this.quorum.settings().retryMinDelay() : lost.replies().majorityFreeAfter();
+		return (this.splits == 1) ? this.quorum.settings().retryMinDelay() : RetrySchedule.POLL_INTERVAL;
 	}
 
 	/**
@@ -116,9 +105,7 @@ final class RetryPolicy {
 	 * @param longest the maximum
 	 */
 	Duration splitTimeout(Duration longest) {
-		Duration tenth = Durations.divide(this.quorum.nodeTimeout(), SPLIT_TIMEOUT_FACTOR);
-		Duration first = Durations.min(Durations.max(tenth, MIN_SPLIT_TIMEOUT), MAX_FIRST_SPLIT_TIMEOUT);
-		double nanos = first.toNanos() * Math.pow(SPLIT_TIMEOUT_FACTOR, this.splits);
+		double nanos = FIRST_SPLIT_TIMEOUT.toNanos() * Math.pow(SPLIT_TIMEOUT_FACTOR, this.splits);
 		return Durations.min(Duration.ofNanos((long) nanos), longest);
 	}
 

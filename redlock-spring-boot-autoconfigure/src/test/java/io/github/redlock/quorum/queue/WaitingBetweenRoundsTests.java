@@ -95,14 +95,9 @@ class WaitingBetweenRoundsTests implements Clocks {
 	}
 
 	@Test
-	void awaitsTheReleasesOfTheOthersAfterAFirstSplitVoteHoweverLongTheNodeTimeoutIs() {
+	void firstSplitVoteIsBriefHoweverLongTheNodeTimeoutIs() {
 		RetryPolicy policy = new RetryPolicy(quorum(Duration.ofSeconds(12)), new Random(1));
-		RetrySchedule waiting = refused();
-		beginRound(waiting);
-		waiting.roundBegins();
-		this.nanos += policy.splitTimeout(Duration.ofMinutes(1)).toNanos();
-		waiting.awaitTurn(Duration.ofMillis(20), this.quorum.masters().subList(0, 1), false);
-		assertThat(this.asked).isZero();
+		assertThat(policy.splitTimeout(Duration.ofMinutes(1))).isEqualTo(Duration.ofMillis(5));
 	}
 
 	@Test
