@@ -202,6 +202,23 @@ class StormTests {
 	}
 
 	@Test
+	void callersForOneKeyKeepTheirRankAmongThousandsOfOthers() {
+		QuorumLocks locks = this.world.process();
+		this.world.slowDownMaster(TIME_PER_REQUEST);
+		IntStream.range(0, 2000).forEach((i) -> lockRepeatedly(locks, "key:" + i));
+		List<CompletableFuture<Lease>> callers = new ArrayList<>();
+		for (int i = 0; i < 50; i++) {
+			CompletableFuture<Lease> caller = locks.acquireAsync(List.of("hot"),
+					ONCE.withWaitFor(Duration.ofSeconds(2)));
+			caller.thenAccept((lease) -> this.world.schedule(lease::closeAsync, Duration.ofMillis(20)));
+			callers.add(caller);
+			this.world.run(Duration.ofMillis(40));
+		}
+		this.world.run(Duration.ofSeconds(2));
+		assertThat(callers).allSatisfy((caller) -> assertThat(caller).isCompleted());
+	}
+
+	@Test
 	void waiterClaimsExpiredLockAfterOneCycleOfThousandsOfPolls() {
 		QuorumLocks locks = this.world.process();
 		waitForHeldKeys(locks, Duration.ofMinutes(1));
