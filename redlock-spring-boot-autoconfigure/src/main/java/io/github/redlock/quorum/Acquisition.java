@@ -68,7 +68,7 @@ final class Acquisition implements Contender.Caller {
 	/** Is replaced once it has received the outcome, so that it receives only one. */
 	private QuorumObserver.Acquiring observation;
 
-	/** Whether it began to wait behind other callers, so that a batch is likely. */
+	/** Whether it has used its wait time behind other callers, so a batch is likely. */
 	private boolean queuedLocally;
 
 	/** Whether the caller no longer waits. A holder stays in the queues. */
@@ -213,14 +213,17 @@ final class Acquisition implements Contender.Caller {
 	private void cancel(Throwable failure) {
 		Round round = this.contender.lastRound();
 		if (round != null && successor() != null) {
-			// in a later task, once the contender has handled the verdict; after a win,
-			// fail does nothing
-			round.verdict().thenRun(() -> runOrFail(() -> this.quorum.loop().executeForCaller(() -> fail(failure))));
+			round.verdict().thenRun(() -> runOrFail(() -> failInALaterTask(failure)));
 			reportFailure(failure);
 		}
 		else {
 			fail(failure);
 		}
+	}
+
+	// the contender handles the verdict first; after a win, this has no effect
+	private void failInALaterTask(Throwable failure) {
+		this.quorum.loop().executeForCaller(() -> fail(failure));
 	}
 
 	/**

@@ -64,7 +64,7 @@ final class LockFailures {
 	}
 
 	private static LockBusyException busyElsewhere(List<String> keys, LostRound lost, String tried) {
-		Busy holder = lost.holder();
+		Busy holder = lost.confirmedHolder();
 		if (holder != null) {
 			String held = oneOf(lost.keyOf(holder), keys);
 			String message = "The lock on %s is %s; other instances waiting: %d; gave up %s".formatted(held, holder,

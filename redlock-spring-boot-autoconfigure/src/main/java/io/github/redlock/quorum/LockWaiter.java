@@ -44,7 +44,7 @@ public record LockWaiter(@Nullable String name, List<String> keys, Duration sinc
 
 	static LockWaiter of(@Nullable String name, List<String> keys, Duration since, AcquisitionContext context) {
 		LostRound lost = Contender.sharedResultOf(context.firstCallers(keys).map(Acquisition::contender), keys);
-		Busy holder = (lost != null) ? lost.holder() : null;
+		Busy holder = (lost != null) ? lost.confirmedHolder() : null;
 		if (holder != null) {
 			return new LockWaiter(name, keys, since, holder.instance(), holder.remaining(), holder.queue().others());
 		}

@@ -98,17 +98,13 @@ final class QueueTimeout {
 			this.caller.giveUpBehindOthers();
 			return;
 		}
-		for (Acquisition ahead : currentPredecessors()) {
-			if (this.predecessors.add(ahead)) {
-				ahead.contender().recheckReservation();
-			}
-		}
+		trackPredecessors();
 		LostRound conclusive = bestResult(this::hasConclusiveResult);
 		if (conclusive != null) {
 			this.caller.giveUp(conclusive);
 			return;
 		}
-		List<Acquisition> pending = this.predecessors.stream().filter(QueueTimeout::isPending).toList();
+		List<Acquisition> pending = this.predecessors.stream().filter(QueueTimeout::isWorthWaitingFor).toList();
 		if (inGracePeriod && !pending.isEmpty()) {
 			pending.forEach((predecessor) -> predecessor.contender().addProgressListener(this.progressListener));
 		}
@@ -118,19 +114,20 @@ final class QueueTimeout {
 	}
 
 	// only those that ask the masters or leave soon can change the result
-	private List<Acquisition> currentPredecessors() {
+	private void trackPredecessors() {
 		CallerQueues<Acquisition> callers = this.context.callers();
-		return callers.ahead(this.caller)
-			.stream()
-			.filter((ahead) -> callers.isFirstForAllKeys(ahead) || ahead.isAboutToLeave())
-			.toList();
+		for (Acquisition ahead : callers.ahead(this.caller)) {
+			if ((callers.isFirstForAllKeys(ahead) || ahead.isAboutToLeave()) && this.predecessors.add(ahead)) {
+				ahead.contender().recheckReservation();
+			}
+		}
 	}
 
 	/**
 	 * Return whether a predecessor is worth waiting for: it is about to leave, or has yet
 	 * to find out who holds the lock.
 	 */
-	private static boolean isPending(Acquisition predecessor) {
+	private static boolean isWorthWaitingFor(Acquisition predecessor) {
 		boolean resolved = predecessor.contender().isResultResolved();
 		return !predecessor.isDoneWaiting() && (predecessor.isAboutToLeave() || !resolved);
 	}
@@ -143,8 +140,8 @@ final class QueueTimeout {
 		if (result == null || mayHaveMissedARelease(result)) {
 			return false;
 		}
-		// otherwise, a pending predecessor may still find the lock free
-		return result.holder() != null || !isPending(predecessor);
+		// without a holder, the predecessor may still find the lock free
+		return result.confirmedHolder() != null || !isWorthWaitingFor(predecessor);
 	}
 
 	private boolean mayHaveMissedARelease(LostRound result) {

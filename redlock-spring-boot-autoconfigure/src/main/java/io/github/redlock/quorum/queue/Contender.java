@@ -254,7 +254,7 @@ public final class Contender {
 		return contenders.map((contender) -> contender.sharedResult)
 			.filter(Objects::nonNull)
 			.filter((lost) -> lost.appliesTo(requested))
-			.min(Comparator.comparing((lost) -> lost.holder() == null))
+			.min(Comparator.comparing((lost) -> lost.confirmedHolder() == null))
 			.orElse(null);
 	}
 

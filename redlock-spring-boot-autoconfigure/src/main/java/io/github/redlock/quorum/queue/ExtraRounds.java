@@ -64,7 +64,7 @@ final class ExtraRounds {
 	 * @return the delay, or {@code null} if the caller gets no further round
 	 */
 	@Nullable Duration nextDelay(LostRound lost) {
-		if (lost.holder() != null) {
+		if (lost.confirmedHolder() != null) {
 			return null;
 		}
 		this.losses++;

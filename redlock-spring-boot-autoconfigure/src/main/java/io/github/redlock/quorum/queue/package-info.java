@@ -16,65 +16,75 @@
 
 /**
  * Fair queueing for contended locks. As in a cohort lock (Dice, Marathe and Shavit,
- * 2012), callers queue in their process, and processes queue on the masters. A contended
- * lock takes this path:
+ * 2012), callers queue in their process, and processes queue on the masters. Each item
+ * below introduces one concept.
+ * <h2>A hand-over</h2>
  * <ol>
- * <li>{@link io.github.redlock.quorum.queue.CallerQueues}: callers wait <b>in order</b>;
- * only the first one asks the masters, and it stays first while it holds the lock.
- * <li>Its {@link io.github.redlock.quorum.queue.Contender} asks with a <b>ticket</b>
- * ({@link io.github.redlock.quorum.queue.Tickets}). A master that refuses puts the
- * process into the <b>queue</b> of each key, and keeps it there until ten seconds after
- * its last request.
- * <li>The refusals name the <b>holder</b>. It is reported if a majority names it. The
+ * <li><b>Local queue.</b> Callers wait in order
+ * ({@link io.github.redlock.quorum.queue.CallerQueues}). Only the first one asks the
+ * masters, through its {@link io.github.redlock.quorum.queue.Contender}. It stays first
+ * while it holds the lock.
+ * <li><b>Ticket.</b> Each request has a number that orders the waiting processes
+ * ({@link io.github.redlock.quorum.queue.Tickets}).
+ * <li><b>Queue of a master.</b> A master that refuses puts the process into the queue of
+ * each key, and keeps it there until ten seconds after its last request.
+ * <li><b>Holder.</b> The refusals name it, and it is reported if a majority agrees. The
  * lock also counts as busy if the masters that have not voted could complete that
  * majority.
- * <li>When the lock is released, the masters <b>announce</b> that to the first eight
- * processes in the queue, with their position. Each process has one channel for this
- * ({@link io.github.redlock.quorum.queue.Announcements}).
- * <li>{@code RetrySchedule} begins the next round once a majority is <b>ready</b>: each
- * has announced that this process is next, or has granted the last round. A restored
- * subscription counts, too, since an announcement may have been missed.
- * <li>Otherwise, the process asks when the lease or the reservation expires, and after a
- * second at the latest. If only a minority is ready, or others are ahead, an announcement
- * limits the wait to one node timeout, plus one for each process ahead. A round that
- * follows a refusal by a holder, with no announcement since, is a <b>poll</b>: under
- * load, it waits behind other rounds.
- * <li>If another process asks for the free lock, it is <b>reserved</b> for the first one,
- * which may have crashed. The master summons it with another announcement. If the
- * reservation expires, that one is <b>evicted</b> from the queue until it asks again.
- * Several may have crashed, so the master then summons the others ahead of the asking
- * process together.
- * <li>If the winner has waited behind a caller of its process, or one waits behind it,
- * the round allocates a <b>token range</b>. The lock then passes on to the successor, the
- * next caller for the same keys, with the next token. At the end of this <b>batch</b>
- * ({@link io.github.redlock.quorum.round.Grant}), the lock is released. The next caller
- * asks with a new ticket, like any other.
- * <li>In a <b>split vote</b>, each contender wins only a minority. They release it, stay
- * in the queues, and the smallest ticket wins the next round. A round waits only briefly
- * for slow masters that could decide it. That time grows with each split vote in a row,
- * in case an orphaned lock has caused it.
+ * <li><b>Announcement.</b> When a released lock can be claimed, each master sends the
+ * first eight processes their positions
+ * ({@link io.github.redlock.quorum.queue.Announcements}). That limits their wait to one
+ * node timeout, plus one for each process ahead. Without one, a process asks when the
+ * lease or the reservation expires, and after a second at the latest
+ * ({@code RetrySchedule}).
+ * <li><b>Ready master.</b> It has announced that this process is next, or has granted the
+ * last round. The process asks as soon as a majority is ready. A restored subscription
+ * counts, too, since an announcement may have been missed.
+ * <li><b>Poll.</b> A round that follows a refusal by a holder, with no announcement
+ * since. Under load, it waits behind other rounds, which rank by the arrival of their
+ * callers.
+ * <li><b>Batch.</b> The winner passes the lock on to its successor, the next caller for
+ * the same keys, for a limited time ({@link io.github.redlock.quorum.round.Grant}). Then
+ * the lock is released, and the next caller asks with a new ticket.
+ * <li><b>Token range.</b> Each lease of a batch needs a fencing token. A round allocates
+ * several if its caller has waited behind another one, or one waits behind it.
  * </ol>
- * Further concepts apply to other kinds of callers:
- * <ul>
- * <li>A first process that also waits for another key is <b>blocked</b>. Each of its
- * requests reserves its free keys until the next one is due, or it would starve.
- * <li>A caller that gives up <b>leaves</b> the queues. If it still has a place in them,
- * it passes that on to a successor instead. One for several keys must have arrived before
- * the ticket was taken.
- * <li>A caller that times out behind others reports their <b>shared result</b>, the last
- * lost round. If there is none yet, or only a reservation, or they are about to leave, it
+ * <h2>Races and crashes</h2>
+ * <ol start="10">
+ * <li><b>Reservation.</b> A master refuses a free lock to all but the first process, and
+ * summons that one with another announcement.
+ * <li><b>Eviction.</b> If the reservation expires, the first process is removed from the
+ * queue until it asks again. Several may have crashed, so the master then summons up to
+ * 32 that are ahead of the asking process.
+ * <li><b>Split vote.</b> Each contender wins only a minority. They release it, stay in
+ * the queues, and the smallest ticket wins the next round. A round waits only briefly for
+ * slow masters that could decide it. That time grows with each split vote in a row, in
+ * case an orphaned lock has caused it.
+ * </ol>
+ * <h2>Callers that give up</h2>
+ * <ol start="13">
+ * <li><b>Extra rounds.</b> After its wait time, a caller continues briefly unless a
+ * majority names the same holder, or too few masters answer. Otherwise, all contenders
+ * could fail on a free lock ({@code ExtraRounds}).
+ * <li><b>Shared result.</b> A caller that times out behind others reports their last lost
+ * round. If there is none yet, or only a reservation, or they are about to leave, it
  * waits briefly ({@code QueueTimeout}).
- * <li>A caller whose wait time has elapsed gets <b>extra rounds</b> unless a majority
- * names the same holder, or masters fail or answer too late. Their limit suffices to
- * resolve a split vote, and to evict crashed processes. Otherwise, all contenders could
- * fail on a free lock.
- * <li>A <b>foreign holder</b>, such as Redisson, ignores the queue. A caller that waits
- * for one listens to the releases of its first 16 keys. If configured, a process
- * <b>pauses</b> after each batch, or such a client could never acquire a key that its
- * callers always want.
- * </ul>
+ * <li><b>Leaving.</b> A caller that gives up removes its process from the queues, unless
+ * a successor inherits the ticket. One for several keys must have arrived before the
+ * ticket was taken.
+ * </ol>
+ * <h2>Other contenders</h2>
+ * <ol start="16">
+ * <li><b>Blocked process.</b> It is first for a free key, but waits for another one. Each
+ * of its requests reserves the free key until the next one is due, so it need not be
+ * summoned again and again.
+ * <li><b>Foreign holder.</b> A client such as Redisson ignores the queues. A caller that
+ * waits for one listens to the releases of its first 16 keys.
+ * <li><b>Pause.</b> If {@code redlock.batch-pause} is set, the next queued caller pauses
+ * after a batch, so that a foreign client can acquire the lock.
+ * </ol>
  * Round, owner, lease, fencing token, the timeouts and the limiter are needed for any
- * lock, contended or not. They are explained in {@link io.github.redlock.quorum}.
+ * lock, contended or not. They are introduced in {@link io.github.redlock.quorum}.
  */
 @NullMarked
 package io.github.redlock.quorum.queue;

@@ -45,7 +45,7 @@ public record LostRound(Verdict verdict, LockRequest request, long startNanos, R
 	 * all keys, and a holder affects every request for its key.
 	 */
 	public boolean appliesTo(Set<String> keys) {
-		Busy holder = holder();
+		Busy holder = confirmedHolder();
 		if (holder != null) {
 			return keys.contains(keyOf(holder));
 		}
@@ -60,24 +60,25 @@ public record LostRound(Verdict verdict, LockRequest request, long startNanos, R
 	}
 
 	/**
-	 * Return the holder, if a majority names the same one.
+	 * Return the holder, if a majority names the same one. Foreign holders count as one.
 	 */
-	public @Nullable Busy holder() {
+	public @Nullable Busy confirmedHolder() {
 		return (this.verdict.isContended() && this.replies.isHeldOnMajority()) ? this.replies.mostNamedHolder() : null;
 	}
 
 	/**
-	 * Return a future that completes once {@link #holder()} is unlikely to change. If the
-	 * lock may be held, but no majority names the holder yet, that takes all replies.
+	 * Return a future that completes once {@link #confirmedHolder()} is unlikely to
+	 * change. If the lock may be held, but no majority names the holder yet, that takes
+	 * all replies.
 	 */
 	public CompletableFuture<?> holderResolved() {
 		boolean mayBeHeld = this.verdict == Verdict.BUSY || this.verdict == Verdict.SPLIT;
-		return (mayBeHeld && holder() == null) ? this.allReplied : Futures.done();
+		return (mayBeHeld && confirmedHolder() == null) ? this.allReplied : Futures.done();
 	}
 
 	/**
 	 * Return whether the masters will probably keep refusing until a holder releases a
-	 * lock. Unlike {@link #holder()}, this needs no proof.
+	 * lock. Unlike {@link #confirmedHolder()}, this needs no proof.
 	 */
 	public boolean lastsUntilRelease() {
 		return this.verdict == Verdict.BUSY || this.replies.isHeldOnMajority() || isReservedForBlockedProcess();

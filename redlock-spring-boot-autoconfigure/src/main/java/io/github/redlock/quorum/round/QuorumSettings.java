@@ -30,8 +30,8 @@ import io.github.redlock.quorum.time.Durations;
  * @param retryMaxDelay the highest such bound, and the longest pause before a renewal is
  * retried; between rounds, a second at most
  * @param maxLease the maximum lease that callers may request
- * @param batchPause how long the next caller of this process waits after a release, so
- * that foreign clients can acquire the lock
+ * @param batchPause how long the next queued caller of this process waits after a
+ * release, so that foreign clients can acquire the lock
  * @since 0.1.0
  */
 public record QuorumSettings(Duration nodeTimeout, Duration retryMinDelay, Duration retryMaxDelay, Duration maxLease,

@@ -485,7 +485,7 @@ class RoundTests implements Clocks {
 		Round round = round(quorum(masters), new LockRequest(List.of("a", "b", "c"), "owner", REQUEST.lease()));
 		this.loop.submit(round::begin);
 		LostRound lost = round.lost();
-		assertThat(Optional.ofNullable(lost.holder()).map(lost::keyOf)).isEqualTo(Optional.ofNullable(key));
+		assertThat(Optional.ofNullable(lost.confirmedHolder()).map(lost::keyOf)).isEqualTo(Optional.ofNullable(key));
 	}
 
 	@Test
