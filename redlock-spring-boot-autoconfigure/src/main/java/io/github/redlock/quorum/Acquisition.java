@@ -336,11 +336,9 @@ final class Acquisition implements Contender.Caller {
 		return this.options.waitFor().minus(elapsed());
 	}
 
-	// a cancelled caller leaves when its round ends, which may take long in an outage
+	// a cancelled caller leaves when its round ends
 	boolean isAboutToLeave() {
-		LostRound result = this.contender.sharedResult();
-		boolean outage = result != null && result.verdict().isWithoutQuorum();
-		return (isCancelled() && !outage) || timeLeft().compareTo(Duration.ZERO) <= 0;
+		return isCancelled() || timeLeft().compareTo(Duration.ZERO) <= 0;
 	}
 
 	private Duration elapsed() {

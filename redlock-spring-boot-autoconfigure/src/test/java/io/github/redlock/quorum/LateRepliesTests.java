@@ -131,7 +131,7 @@ class LateRepliesTests {
 		this.world.run(Duration.ofMillis(60));
 		first.cancel(false);
 		CompletableFuture<Lease> behind = acquire(PATIENT.withWaitFor(Duration.ZERO));
-		this.world.run(Duration.ofMillis(51));
+		this.world.run(Duration.ofMillis(101));
 		assertFindsNoQuorum(behind);
 		assertAcquiresWithin(Duration.ofMillis(1500), second);
 	}
