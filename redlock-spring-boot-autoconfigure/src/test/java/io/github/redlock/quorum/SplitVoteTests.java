@@ -20,15 +20,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
+import io.github.redlock.Lease;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for processes that often request a free key at the same time, and split the vote.
+ * Tests for split votes that a slow master could decide.
  */
 @Tag("slow")
 class SplitVoteTests {
@@ -55,6 +57,23 @@ class SplitVoteTests {
 				healthy.getCount(), healthy.getMax(), backlogged.getCount(), backlogged.getMax());
 		assertThat(backlogged.getCount()).isGreaterThan(healthy.getCount() * 9 / 10);
 		assertThat(backlogged.getMax()).isLessThan(100);
+	}
+
+	// nothing announces the lock, and the request to the slow master is withdrawn unsent
+	@Test
+	void callerRetriesSoonIfTheDecidingMasterWasNeverAsked() {
+		PausedWorld world = new PausedWorld();
+		Fleet fleet = new Fleet(world, SCRIPT, SCRIPT, SCRIPT);
+		QuorumLocks process = fleet.start(1).get(0);
+		fleet.orphanGrant(0, List.of("a"));
+		fleet.addLatency(2, Duration.ofMillis(10));
+		for (String key : List.of("these", "fill", "its window")) {
+			process.acquireAsync(List.of(key), PATIENT);
+			world.run(Duration.ofMillis(1));
+		}
+		CompletableFuture<Lease> lease = process.acquireAsync(List.of("a"), PATIENT);
+		world.run(Duration.ofMillis(100));
+		assertThat(lease).isCompleted();
 	}
 
 	private static final class Workload {
