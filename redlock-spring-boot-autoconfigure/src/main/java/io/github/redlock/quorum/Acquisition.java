@@ -68,7 +68,7 @@ final class Acquisition implements Contender.Caller {
 	/** Is replaced once it has received the outcome, so that it receives only one. */
 	private QuorumObserver.Acquiring observation;
 
-	/** Whether it has used its wait time behind other callers, so a batch is likely. */
+	/** Whether it was queued behind other callers, and has a wait time. */
 	private boolean queuedLocally;
 
 	/** Whether the caller no longer waits. A holder stays in the queues. */
@@ -214,6 +214,7 @@ final class Acquisition implements Contender.Caller {
 		Round round = this.contender.lastRound();
 		if (round != null && successor() != null) {
 			round.verdict().thenRun(() -> runOrFail(() -> failInALaterTask(failure)));
+			// now, so that the observed wait does not include the rest of the round
 			reportFailure(failure);
 		}
 		else {
@@ -336,7 +337,7 @@ final class Acquisition implements Contender.Caller {
 		return this.options.waitFor().minus(elapsed());
 	}
 
-	// a cancelled caller leaves when its round ends
+	// a cancelled caller leaves at the latest when its round ends
 	boolean isAboutToLeave() {
 		return isCancelled() || timeLeft().compareTo(Duration.ZERO) <= 0;
 	}

@@ -37,7 +37,8 @@ final class RetryPolicy {
 	private static final Duration FIRST_SPLIT_TIMEOUT = Duration.ofMillis(5);
 
 	/**
-	 * By default, a second split vote still ends before the masters evict its process.
+	 * How much the timeout grows with each split vote in a row. By default, the second
+	 * one still ends before the masters evict its process.
 	 */
 	private static final int SPLIT_TIMEOUT_FACTOR = 10;
 

@@ -47,7 +47,8 @@
  * the same keys, for a limited time ({@link io.github.redlock.quorum.round.Grant}). Then
  * the lock is released, and the next caller asks with a new ticket.
  * <li><b>Token range.</b> Each lease of a batch needs a fencing token. A round allocates
- * several if its caller has waited behind another one, or one waits behind it.
+ * several if its caller has a wait time and was queued behind another one, or if one
+ * waits behind it.
  * </ol>
  * <h2>Races and crashes</h2>
  * <ol start="10">
