@@ -25,7 +25,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 import io.github.redlock.Lease;
-import io.github.redlock.quorum.time.EventLoop;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -157,9 +156,8 @@ class CancellationStormTests {
 	@ValueSource(booleans = { false, true })
 	void cancellationIsObservedOnceAndAtOnceHoweverTheRoundEnds(boolean held) {
 		Outcomes outcomes = new Outcomes();
-		QuorumLocks observed = this.fleet.start("observed", this.time,
-				new EventLoop(Runnable::run, this.time::schedule, () -> 0),
-				(keys, options) -> (options == PATIENT) ? QuorumObserver.Acquiring.NONE : outcomes);
+		QuorumLocks observed = this.fleet
+			.startObservedBy((keys, options) -> (options == PATIENT) ? QuorumObserver.Acquiring.NONE : outcomes);
 		if (held) {
 			this.other.acquireAsync(KEY, PATIENT);
 		}

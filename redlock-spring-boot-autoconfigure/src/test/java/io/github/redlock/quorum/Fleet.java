@@ -95,8 +95,16 @@ final class Fleet {
 		return process;
 	}
 
+	QuorumLocks startObservedBy(QuorumObserver observer) {
+		return start("process", this.time, newLoop(), observer);
+	}
+
 	private QuorumLocks start(String name, Clocks clocks) {
-		return start(name, clocks, new EventLoop(Runnable::run, this.time::schedule, () -> 0), QuorumObserver.NONE);
+		return start(name, clocks, newLoop(), QuorumObserver.NONE);
+	}
+
+	private EventLoop newLoop() {
+		return new EventLoop(Runnable::run, this.time::schedule, () -> 0);
 	}
 
 	QuorumLocks start(String name, Clocks clocks, EventLoop loop, QuorumObserver observer) {
