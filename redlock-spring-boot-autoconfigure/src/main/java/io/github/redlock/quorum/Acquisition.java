@@ -26,6 +26,7 @@ import io.github.redlock.RedLockException;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.queue.CallerQueues;
 import io.github.redlock.quorum.queue.Contender;
+import io.github.redlock.quorum.queue.SharedResult;
 import io.github.redlock.quorum.round.Grant;
 import io.github.redlock.quorum.round.LostRound;
 import io.github.redlock.quorum.round.Quorum;
@@ -105,8 +106,12 @@ final class Acquisition implements Contender.Caller {
 		return this.held;
 	}
 
-	Contender contender() {
-		return this.contender;
+	SharedResult sharedResult() {
+		return this.contender.sharedResult();
+	}
+
+	boolean isFirstRoundInLimiter() {
+		return !this.doneWaiting && this.contender.isFirstRoundInLimiter();
 	}
 
 	void begin() {

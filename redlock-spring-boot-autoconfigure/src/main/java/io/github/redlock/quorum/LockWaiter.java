@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.github.redlock.quorum.master.AcquireReply.Busy;
-import io.github.redlock.quorum.queue.Contender;
+import io.github.redlock.quorum.queue.SharedResult;
 import io.github.redlock.quorum.round.LostRound;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +43,7 @@ public record LockWaiter(@Nullable String name, List<String> keys, Duration sinc
 		@Nullable Duration remaining, @Nullable Integer othersWaiting) {
 
 	static LockWaiter of(@Nullable String name, List<String> keys, Duration since, AcquisitionContext context) {
-		LostRound lost = Contender.sharedResultOf(context.firstCallers(keys).map(Acquisition::contender), keys);
+		LostRound lost = SharedResult.bestOf(context.firstCallers(keys).map(Acquisition::sharedResult), keys);
 		Busy holder = (lost != null) ? lost.confirmedHolder() : null;
 		if (holder != null) {
 			return new LockWaiter(name, keys, since, holder.instance(), holder.remaining(), holder.queue().others());

@@ -21,10 +21,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 import io.github.redlock.quorum.queue.CallerQueues;
-import io.github.redlock.quorum.queue.Contender;
+import io.github.redlock.quorum.queue.SharedResult;
 import io.github.redlock.quorum.round.LostRound;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
@@ -81,8 +80,7 @@ final class QueueTimeout {
 		this.stopped = true;
 		this.timer.cancel();
 		// references in either direction would keep finished callers in memory
-		this.predecessors
-			.forEach((predecessor) -> predecessor.contender().removeProgressListener(this.progressListener));
+		this.predecessors.forEach((predecessor) -> predecessor.sharedResult().removeListener(this.progressListener));
 		this.predecessors.clear();
 	}
 
@@ -106,7 +104,7 @@ final class QueueTimeout {
 		}
 		List<Acquisition> pending = this.predecessors.stream().filter(QueueTimeout::isWorthWaitingFor).toList();
 		if (inGracePeriod && !pending.isEmpty()) {
-			pending.forEach((predecessor) -> predecessor.contender().addProgressListener(this.progressListener));
+			pending.forEach((predecessor) -> predecessor.sharedResult().addListener(this.progressListener));
 		}
 		else {
 			giveUpWithBestGuess();
@@ -118,7 +116,7 @@ final class QueueTimeout {
 		CallerQueues<Acquisition> callers = this.context.callers();
 		for (Acquisition ahead : callers.ahead(this.caller)) {
 			if ((callers.isFirstForAllKeys(ahead) || ahead.isAboutToLeave()) && this.predecessors.add(ahead)) {
-				ahead.contender().recheckReservation();
+				ahead.sharedResult().recheckReservation();
 			}
 		}
 	}
@@ -128,7 +126,7 @@ final class QueueTimeout {
 	 * to find out who holds the lock.
 	 */
 	private static boolean isWorthWaitingFor(Acquisition predecessor) {
-		boolean resolved = predecessor.contender().isResultResolved();
+		boolean resolved = predecessor.sharedResult().isResolved();
 		return !predecessor.isDoneWaiting() && (predecessor.isAboutToLeave() || !resolved);
 	}
 
@@ -136,7 +134,7 @@ final class QueueTimeout {
 	 * Return whether a predecessor has a result that no further waiting can improve.
 	 */
 	private boolean hasConclusiveResult(Acquisition predecessor) {
-		LostRound result = predecessor.contender().sharedResult();
+		LostRound result = predecessor.sharedResult().get();
 		if (result == null || mayHaveMissedARelease(result)) {
 			return false;
 		}
@@ -164,8 +162,7 @@ final class QueueTimeout {
 		if (result != null) {
 			this.caller.giveUp(result);
 		}
-		else if (this.predecessors.stream()
-			.anyMatch((predecessor) -> predecessor.contender().isFirstRoundInLimiter())) {
+		else if (this.predecessors.stream().anyMatch(Acquisition::isFirstRoundInLimiter)) {
 			this.caller.giveUpOverloaded();
 		}
 		else {
@@ -174,8 +171,8 @@ final class QueueTimeout {
 	}
 
 	private @Nullable LostRound bestResult(Predicate<Acquisition> among) {
-		Stream<Contender> contenders = this.predecessors.stream().filter(among).map(Acquisition::contender);
-		return Contender.sharedResultOf(contenders, this.caller.keys());
+		return SharedResult.bestOf(this.predecessors.stream().filter(among).map(Acquisition::sharedResult),
+				this.caller.keys());
 	}
 
 }

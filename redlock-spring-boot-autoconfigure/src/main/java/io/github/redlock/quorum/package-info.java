@@ -42,8 +42,7 @@
  * in the channel of each {@link io.github.redlock.quorum.master.Master}. If the lock is
  * held elsewhere, the masters put this process into their queues. The next round begins
  * when a majority announces that the lock is free and this process is the first, when the
- * lease or a reservation expires, or after a second at the latest
- * ({@code RetrySchedule}).
+ * lease or a reservation expires, or after a second at the latest ({@code RetryTrigger}).
  * <li>A won round becomes a {@code HeldLease}. Its {@code LeaseKeeper} extends the lock
  * on all masters every third of the lease. At the end, it releases the lock or passes it
  * to the next caller in this process.

@@ -262,7 +262,7 @@ local function queues()
     call('del', 'redlock:blocked:' .. lock .. ':' .. process)
   end
 
-  -- A blocked process keeps its free locks until its next request, which follows within RetrySchedule.POLL_INTERVAL.
+  -- A blocked process keeps its free locks until its next request, which follows within RetryPolicy.POLL_INTERVAL.
   local function mark_blocked(lock, process)
     call('set', 'redlock:blocked:' .. lock .. ':' .. process, '1', 'px', 1000 + reservation(process))
   end

@@ -176,8 +176,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	void exhaustLimiter(QuorumLocks process) {
 		RoundLimiter limiter = this.processes.get(process).limiter();
 		while (limiter.waiting() < 100) {
-			limiter.begin(0, CompletableFuture::new, Duration.ofDays(1), () -> {
-			});
+			limiter.request(0);
 		}
 	}
 

@@ -19,7 +19,6 @@ package io.github.redlock.quorum.queue;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 import io.github.redlock.quorum.master.Master;
@@ -27,8 +26,8 @@ import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.time.Timer;
 
 /**
- * Notifies the {@link RetrySchedule} that asks for a key when a master announces that the
- * key is free. One subscription serves all keys of this process. Only keys with a foreign
+ * Notifies the {@link RetryTrigger} of a key when a master announces that the key is
+ * free. One subscription serves all keys of this process. Only keys with a foreign
  * holder, whose release bypasses the queue, need subscriptions of their own.
  */
 public final class Announcements {
@@ -44,23 +43,19 @@ public final class Announcements {
 	private final String process;
 
 	/** By key. One caller of this process asks for a key at a time. */
-	private final Map<String, RetrySchedule> recipients = new HashMap<>();
+	private final Map<String, RetryTrigger> recipients = new HashMap<>();
 
 	public Announcements(Quorum quorum, String process) {
 		this.quorum = quorum;
 		this.process = process;
 	}
 
-	void register(List<String> keys, RetrySchedule recipient) {
+	void register(List<String> keys, RetryTrigger recipient) {
 		keys.forEach((key) -> this.recipients.put(key, recipient));
 	}
 
-	void unregister(List<String> keys, RetrySchedule recipient) {
+	void unregister(List<String> keys, RetryTrigger recipient) {
 		keys.forEach((key) -> this.recipients.remove(key, recipient));
-	}
-
-	Optional<RetrySchedule> recipient(String key) {
-		return Optional.ofNullable(this.recipients.get(key));
 	}
 
 	/**
@@ -82,7 +77,10 @@ public final class Announcements {
 	}
 
 	private void announced(Master master, String key, int ahead) {
-		recipient(key).ifPresent((recipient) -> recipient.announced(master, ahead));
+		RetryTrigger recipient = this.recipients.get(key);
+		if (recipient != null) {
+			recipient.announced(master, ahead);
+		}
 	}
 
 	Timer.Cancellable subscribeToReleases(List<String> keys, Consumer<Master> mayBeFree) {

@@ -17,16 +17,7 @@
 package io.github.redlock.quorum.queue;
 
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.LockRequest;
@@ -35,22 +26,23 @@ import io.github.redlock.quorum.round.LostRound;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Replies;
 import io.github.redlock.quorum.round.Round;
-import io.github.redlock.quorum.round.RoundLimiter.WaitingRound;
+import io.github.redlock.quorum.round.RoundLimiter.Permit;
 import io.github.redlock.quorum.round.Verdict;
 import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.EventLoop;
+import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Competes with other processes for a lock, on behalf of the first caller in this one. It
  * runs round after round with the same ticket, until one is won or the caller gives up.
- * It shares its results with the callers behind that one, which do not ask the masters.
  * Confined to the event loop.
  *
  * <pre>{@code
- * begin --> RetrySchedule --> awaitLimiter --> beginRound --> roundDecided --> succeed
- *                ^                                               | lost
- *                +------------------ delay ---------------- RetryPolicy -----> giveUp
+ * begin --> requestPermit --> beginRound --> roundDecided --> won: succeed
+ *              ^    ^                             | lost
+ *              |    +-- awaitTurn <-- refused -- RetryPolicy --> no time left: giveUp
+ *              +------- back-off <--- masters fail --+
  * }</pre>
  */
 public final class Contender {
@@ -61,9 +53,11 @@ public final class Contender {
 
 	private final Tickets tickets;
 
+	private final Announcements announcements;
+
 	private final RetryPolicy policy;
 
-	private final RetrySchedule schedule;
+	private final SharedResult sharedResult = new SharedResult(this::askAgainSoon);
 
 	/** The place in the queues of the masters; zero until it is taken or inherited. */
 	private long ticket;
@@ -71,59 +65,62 @@ public final class Contender {
 	/** When the ticket was taken, by the monotonic clock. */
 	private long ticketNanos;
 
-	/** The last round that was due, if it had to wait in the limiter. */
-	private @Nullable WaitingRound waitingRound;
+	/** Ends a back-off, or the wait for a permit. */
+	private Timer.Cancellable timer = Timer.Cancellable.NONE;
+
+	private Timer.@Nullable Cancellable foreignReleases;
+
+	/** That of the last round, or of the next one while it waits in the limiter. */
+	private @Nullable Permit permit;
 
 	private @Nullable Round round;
 
+	/** That of the last round. */
+	private RetryTrigger trigger;
+
 	private int rounds;
-
-	private @Nullable LostRound sharedResult;
-
-	/** Whether a round was requested to replace the shared result. */
-	private boolean rechecking;
-
-	private final Set<Runnable> progressListeners = new LinkedHashSet<>();
-
-	/** Whether a release was announced, or may have been missed, since the last round. */
-	private boolean mayBeFree;
 
 	public Contender(Caller caller, Quorum quorum, Tickets tickets, Announcements announcements,
 			RandomGenerator random) {
 		this.caller = caller;
 		this.quorum = quorum;
 		this.tickets = tickets;
+		this.announcements = announcements;
 		this.policy = new RetryPolicy(quorum, random);
-		this.schedule = new RetrySchedule(quorum, announcements, caller.keys(),
-				() -> caller.runOrFail(this::awaitLimiter), this::lockMayBeFree);
+		this.trigger = new RetryTrigger(quorum);
 	}
 
 	/**
 	 * Request the first round after a pause, or at the end of the wait time.
 	 */
 	public void begin(Duration pause) {
-		this.schedule.begin(Durations.min(pause, this.caller.timeLeft()));
+		requestPermitAfter(Durations.min(pause, this.caller.timeLeft()));
 	}
 
-	// the limiter orders by time: a poll counts from now, or old waiters starve new ones
-	private void awaitLimiter() {
-		LostRound lost = lastLostRound();
-		boolean poll = lost != null && lost.lastsUntilRelease() && !this.mayBeFree;
-		long since = poll ? this.quorum.clocks().nanoTime() : this.caller.startNanos();
-		this.waitingRound = this.quorum.limiter()
-			.begin(since, this::beginRound, stepTimeout(), () -> this.caller.runOrFail(this::limiterTimedOut));
-	}
-
-	// a round that is already in the limiter is no longer a poll
-	private void lockMayBeFree() {
-		this.mayBeFree = true;
-		if (this.waitingRound != null) {
-			this.waitingRound.reorder(this.caller.startNanos());
+	private void requestPermitAfter(Duration delay) {
+		if (delay.compareTo(Duration.ZERO) > 0) {
+			this.timer = this.quorum.loop().scheduleForCaller(step(this::requestPermit), delay);
+		}
+		else {
+			requestPermit();
 		}
 	}
 
-	// ignores mayBeFree, which a restored subscription sets while the lock is still held
-	private void limiterTimedOut() {
+	// a poll ranks behind all waiting rounds, or old waiters would starve new callers
+	private void requestPermit() {
+		LostRound lost = lastLostRound();
+		boolean poll = lost != null && lost.lastsUntilRelease();
+		long arrival = this.caller.startNanos();
+		Permit permit = this.quorum.limiter().request(poll ? this.quorum.clocks().nanoTime() : arrival);
+		this.permit = permit;
+		if (!permit.granted().isDone()) {
+			this.trigger.mayBeFree().thenRun(() -> permit.reorder(arrival));
+			this.timer = this.quorum.loop().scheduleForCaller(step(this::permitTimedOut), stepTimeout());
+		}
+		permit.granted().thenRun(step(() -> beginRound(permit)));
+	}
+
+	private void permitTimedOut() {
 		LostRound lost = lastLostRound();
 		if (lost != null && (lost.lastsUntilRelease() || !lost.verdict().isContended())) {
 			this.caller.giveUp(lost);
@@ -134,35 +131,20 @@ public final class Contender {
 		}
 	}
 
-	/**
-	 * Begin a round. If it becomes overdue, it frees its slot in the limiter, and the
-	 * callers behind this one see no quorum.
-	 * @return a future that frees the slot in the limiter
-	 */
-	private CompletionStage<Verdict> beginRound() {
+	private void beginRound(Permit permit) {
+		this.timer.cancel();
 		// the task that fails it may be waiting behind those of thousands of callers
 		if (this.caller.isCancelled()) {
-			return CompletableFuture.completedStage(Verdict.ABANDONED);
+			permit.release(Verdict.ABANDONED);
+			return;
 		}
-		CompletableFuture<Verdict> slotFreed = new CompletableFuture<>();
-		this.caller.runOrFail(() -> {
-			this.rounds++;
-			this.mayBeFree = false;
-			this.schedule.roundBegins();
-			Round next = newRound();
-			this.round = next;
-			next.overdue().thenAccept((lost) -> {
-				slotFreed.complete(lost.verdict());
-				share(lost);
-			}).exceptionally(EventLoop::logFailure);
-			next.begin().thenAccept((verdict) -> {
-				// first, so that the next round can share a message with what follows
-				slotFreed.complete(verdict);
-				this.caller.runOrFail(() -> roundDecided(next));
-			});
-		});
-		// if the step has thrown, the caller has failed
-		return this.caller.isDoneWaiting() ? CompletableFuture.completedStage(Verdict.ABANDONED) : slotFreed;
+		this.rounds++;
+		this.trigger = new RetryTrigger(this.quorum);
+		this.announcements.register(this.caller.keys(), this.trigger);
+		Round next = newRound();
+		this.round = next;
+		next.overdue().thenAccept((lost) -> roundOverdue(permit, lost)).exceptionally(EventLoop::logFailure);
+		next.begin().thenAccept((verdict) -> this.caller.runOrFail(() -> roundDecided(permit, next, verdict)));
 	}
 
 	private Round newRound() {
@@ -184,7 +166,15 @@ public final class Contender {
 		return Durations.max(this.caller.timeLeft(), this.quorum.callTimeout());
 	}
 
-	private void roundDecided(Round decided) {
+	// only its own caller waits for the late replies
+	private void roundOverdue(Permit permit, LostRound lost) {
+		permit.release(lost.verdict());
+		this.sharedResult.set(lost);
+	}
+
+	private void roundDecided(Permit permit, Round decided, Verdict verdict) {
+		// first, so that another round can share a message with what follows
+		permit.release(verdict);
 		this.tickets.observe(decided.replies().lastTicket());
 		if (this.caller.isDoneWaiting()) {
 			return;
@@ -193,16 +183,16 @@ public final class Contender {
 		if (lost == null) {
 			this.quorum.acquisitionLogger().succeeded();
 			this.quorum.renewalLogger().succeeded();
-			this.sharedResult = null;
+			this.sharedResult.clear();
 			this.caller.succeed(Grant.first(decided, this.quorum.clocks().now()));
 			return;
 		}
-		share(lost);
+		this.sharedResult.set(lost);
 		Duration timeLeft = this.caller.timeLeft();
 		if (lost.verdict() == Verdict.BUSY && timeLeft.compareTo(Duration.ZERO) <= 0) {
 			// a missing reply may confirm the holder, which makes extra rounds pointless;
 			// after a split vote, the next round waits longer for replies instead
-			lost.holderResolved().thenRun(() -> this.caller.runOrFail(() -> retryOrGiveUp(lost, timeLeft)));
+			lost.holderResolved().thenRun(step(() -> retryOrGiveUp(lost, timeLeft)));
 		}
 		else {
 			retryOrGiveUp(lost, timeLeft);
@@ -210,9 +200,6 @@ public final class Contender {
 	}
 
 	private void retryOrGiveUp(LostRound lost, Duration timeLeft) {
-		if (this.caller.isDoneWaiting()) {
-			return;
-		}
 		Duration delay = this.policy.nextDelay(lost, timeLeft);
 		if (delay == null) {
 			this.caller.giveUp(lost);
@@ -221,85 +208,47 @@ public final class Contender {
 			awaitTurn(lost, delay);
 		}
 		else {
-			this.schedule.backOff(delay);
+			// ignores announcements, which the release of the lost round itself can cause
+			requestPermitAfter(delay);
 		}
 	}
 
 	private void awaitTurn(LostRound lost, Duration longest) {
 		Replies replies = lost.replies();
-		// The estimate counts missing replies as free, so it awaits those that may name a
-		// holder. If the next round has begun by then, it can only cause an early one.
-		Runnable askWhenFree = () -> this.schedule.expectExpiry(replies.majorityFreeAfter());
-		lost.holderResolved().thenRun(() -> this.caller.runOrFail(askWhenFree));
-		this.schedule.awaitTurn(longest, replies.masters(Granted.class::isInstance), replies.hasForeignHolder());
+		if (replies.hasForeignHolder() && this.foreignReleases == null) {
+			this.foreignReleases = this.announcements.subscribeToReleases(this.caller.keys(),
+					(master) -> this.trigger.markReady(master));
+		}
+		RetryTrigger trigger = this.trigger;
+		replies.masters(Granted.class::isInstance).forEach(trigger::markReady);
+		trigger.fireWithin(longest);
+		// the estimate counts missing replies as free, so it awaits those that may matter
+		lost.holderResolved().thenRun(step(() -> trigger.fireAtExpiry(replies.majorityFreeAfter())));
+		trigger.fired().thenRun(step(this::requestPermit));
 	}
 
-	private void share(LostRound lost) {
-		this.sharedResult = lost;
-		this.rechecking = false;
-		lost.holderResolved().thenRun(this::notifyListeners).exceptionally(EventLoop::logFailure);
-	}
-
-	private void notifyListeners() {
-		this.progressListeners.forEach(Runnable::run);
-	}
-
-	/**
-	 * Return why a caller behind these contenders cannot acquire its keys.
-	 * @return the latest lost or overdue round of one of them, preferably one that names
-	 * the holder; {@code null} if none applies to the keys
-	 */
-	public static @Nullable LostRound sharedResultOf(Stream<Contender> contenders, List<String> keys) {
-		Set<String> requested = new HashSet<>(keys);
-		return contenders.map((contender) -> contender.sharedResult)
-			.filter(Objects::nonNull)
-			.filter((lost) -> lost.appliesTo(requested))
-			.min(Comparator.comparing((lost) -> lost.confirmedHolder() == null))
-			.orElse(null);
+	// in a later task, since a failure would change the local queues
+	private void askAgainSoon() {
+		this.quorum.loop().execute(() -> this.trigger.fire());
 	}
 
 	/**
-	 * Return the latest lost or overdue round, unless the lock was acquired since.
+	 * Wrap a step that runs later. It is skipped if the caller has left by then.
 	 */
-	public @Nullable LostRound sharedResult() {
+	private Runnable step(Runnable step) {
+		return () -> {
+			if (!this.caller.isDoneWaiting()) {
+				this.caller.runOrFail(step);
+			}
+		};
+	}
+
+	public SharedResult sharedResult() {
 		return this.sharedResult;
 	}
 
-	/**
-	 * Add a listener, unless it was added before. It runs when a result is resolved, and
-	 * when this contender stops. It must only submit a task.
-	 */
-	public void addProgressListener(Runnable listener) {
-		this.progressListeners.add(listener);
-	}
-
-	public void removeProgressListener(Runnable listener) {
-		this.progressListeners.remove(listener);
-	}
-
-	/**
-	 * If the shared result is a reservation, ask again. The first process has probably
-	 * acquired the lock since, and masters announce no grants. The round begins in a
-	 * later task, since a failure would change the local queues.
-	 */
-	public void recheckReservation() {
-		LostRound lost = this.sharedResult;
-		if (lost != null && lost.verdict() == Verdict.RESERVED && !lost.lastsUntilRelease() && !this.rechecking) {
-			this.rechecking = true;
-			Runnable askNow = () -> this.schedule.shortenWaitTo(Duration.ZERO);
-			this.quorum.loop().execute(() -> this.caller.runOrFail(askNow));
-		}
-	}
-
-	/**
-	 * Return whether there is a shared result that is not about to change.
-	 */
-	public boolean isResultResolved() {
-		return this.sharedResult != null && !this.rechecking && this.sharedResult.holderResolved().isDone();
-	}
-
 	public boolean isFirstRoundInLimiter() {
-		return this.rounds == 0 && this.waitingRound != null && !this.caller.isDoneWaiting();
+		return this.rounds == 0 && this.permit != null;
 	}
 
 	/**
@@ -307,14 +256,20 @@ public final class Contender {
 	 * waiting.
 	 */
 	public void stop() {
-		this.schedule.end();
-		if (this.waitingRound != null) {
-			this.waitingRound.cancel();
+		this.timer.cancel();
+		// cancels its timers; the step that follows is skipped
+		this.trigger.fire();
+		this.announcements.unregister(this.caller.keys(), this.trigger);
+		if (this.foreignReleases != null) {
+			this.foreignReleases.cancel();
 		}
 		if (this.round != null) {
 			this.round.abandonIfUndecided();
 		}
-		notifyListeners();
+		if (this.permit != null) {
+			this.permit.release(Verdict.ABANDONED);
+		}
+		this.sharedResult.notifyListeners();
 	}
 
 	/**

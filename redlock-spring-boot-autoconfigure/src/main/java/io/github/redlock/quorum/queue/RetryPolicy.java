@@ -27,11 +27,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a {@link Contender} gets another round, and the maximum delay before
- * it. Its {@link RetrySchedule} does the waiting.
+ * it. After a refusal, a {@link RetryTrigger} usually ends the wait sooner. If masters
+ * have failed, the delay is a random back-off.
  * <p>
  * A caller retries until its wait time has elapsed. It may then get {@link ExtraRounds}.
  */
 final class RetryPolicy {
+
+	/**
+	 * The longest wait, since announcements can be lost. The masters rely on it: they
+	 * reserve keys for a blocked process only a little longer.
+	 */
+	private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
 	/** Healthy masters may answer this far apart. */
 	private static final Duration FIRST_SPLIT_TIMEOUT = Duration.ofMillis(5);
@@ -80,10 +87,11 @@ final class RetryPolicy {
 
 	private Duration delayAfter(LostRound lost) {
 		if (!lost.verdict().isContended()) {
-			return backOff();
+			return Durations.min(backOff(), POLL_INTERVAL);
 		}
+		Duration untilPoll = POLL_INTERVAL.minusNanos(this.quorum.clocks().nanoTime() - lost.startNanos());
 		// after a first split vote, the other contenders release their grants soon
-		return (this.splits == 1) ? this.quorum.settings().retryMinDelay() : RetrySchedule.POLL_INTERVAL;
+		return (this.splits == 1) ? Durations.min(this.quorum.settings().retryMinDelay(), untilPoll) : untilPoll;
 	}
 
 	/**

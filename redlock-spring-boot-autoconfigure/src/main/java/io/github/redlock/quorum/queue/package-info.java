@@ -36,7 +36,7 @@
  * ({@link io.github.redlock.quorum.queue.Announcements}). That limits their wait to one
  * node timeout, plus one for each process ahead. Without one, a process asks when the
  * lease or the reservation expires, and after a second at the latest
- * ({@code RetrySchedule}).
+ * ({@code RetryTrigger}).
  * <li><b>Ready master.</b> It has announced that this process is next, or has granted the
  * last round. The process asks as soon as a majority is ready. A restored subscription
  * counts, too, since an announcement may have been missed.

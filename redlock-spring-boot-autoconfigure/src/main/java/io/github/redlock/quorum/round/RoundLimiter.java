@@ -21,18 +21,15 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
-import io.github.redlock.quorum.time.Timer;
-import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the concurrent rounds of this process, so that the masters answer each of them
- * soon, however many callers there are. Further rounds wait in the order of their times.
+ * soon, however many callers there are. As with a semaphore, each round needs a
+ * {@link Permit}. Further rounds wait in the order of their times.
  * <p>
  * The limit follows the speed of the masters, by additive increase and multiplicative
  * decrease. While rounds wait, it grows with each one that the masters decide within two
@@ -54,7 +51,7 @@ public final class RoundLimiter {
 	private final EventLoop loop;
 
 	/** Unlike a heap, a tree touches few elements if most rounds arrive in order. */
-	private final NavigableSet<WaitingRound> waiting = new TreeSet<>(
+	private final NavigableSet<Permit> waiting = new TreeSet<>(
 			(one, other) -> Long.signum((one.since != other.since) ? one.since - other.since : one.id - other.id));
 
 	private long nextId;
@@ -70,48 +67,35 @@ public final class RoundLimiter {
 	}
 
 	/**
-	 * Begin a round, now or later.
+	 * Request a permit for one round. It must be released, even if it was never granted.
 	 * @param since the time that orders waiting rounds, by the monotonic clock
-	 * @param round begins the round, and returns a future of its verdict
-	 * @param timeout how long the round may wait
-	 * @param onTimeout runs if the round has not begun by then; it should cancel the
-	 * round
-	 * @return the waiting round, or {@code null} if it has begun at once
 	 */
-	public @Nullable WaitingRound begin(long since, Supplier<CompletionStage<Verdict>> round, Duration timeout,
-			Runnable onTimeout) {
+	public Permit request(long since) {
+		Permit permit = new Permit(since);
 		if (this.running < this.limit && this.waiting.isEmpty()) {
+			permit.grant();
 			this.running++;
-			run(round);
-			return null;
 		}
-		WaitingRound next = new WaitingRound(since, round, this.loop.scheduleForCaller(onTimeout, timeout));
-		this.waiting.add(next);
-		return next;
+		else {
+			this.waiting.add(permit);
+		}
+		return permit;
 	}
 
-	private void run(Supplier<CompletionStage<Verdict>> round) {
-		long start = this.clocks.nanoTime();
-		// also ends a round that cannot even begin
-		Futures.done()
-			.thenCompose((begun) -> round.get())
-			.whenComplete((verdict, failure) -> ended(verdict, start))
-			.exceptionally(EventLoop::logFailure);
-	}
-
-	private void ended(@Nullable Verdict verdict, long start) {
-		this.running--;
-		if (this.clocks.nanoTime() - start > this.longestRound) {
+	private void adaptLimit(Verdict verdict, long roundNanos) {
+		if (roundNanos > this.longestRound) {
 			this.limit = Math.max(MIN_LIMIT, this.limit - this.limit / DECREASE_DIVISOR);
 		}
 		else if (!this.waiting.isEmpty() && verdict != Verdict.NO_QUORUM && verdict != Verdict.ABANDONED) {
 			this.limit = Math.min(MAX_LIMIT, this.limit + 1);
 		}
+	}
+
+	// in later tasks, since rounds that end at once would otherwise exhaust the stack
+	private void grantWaitingPermits() {
 		while (this.running < this.limit && !this.waiting.isEmpty()) {
-			WaitingRound first = Objects.requireNonNull(this.waiting.pollFirst());
-			first.timeout.cancel();
 			this.running++;
-			this.loop.execute(() -> run(first::begin));
+			this.loop.execute(Objects.requireNonNull(this.waiting.pollFirst())::grant);
 		}
 	}
 
@@ -120,28 +104,41 @@ public final class RoundLimiter {
 	}
 
 	/**
-	 * A round that has to wait. Once it has begun, its methods have no effect.
+	 * The right to run one round, once it is granted.
 	 */
-	public final class WaitingRound {
+	public final class Permit {
 
 		private final long id = RoundLimiter.this.nextId++;
 
-		private final Supplier<CompletionStage<Verdict>> round;
-
-		private final Timer.Cancellable timeout;
+		private final CompletableFuture<@Nullable Void> granted = new CompletableFuture<>();
 
 		private long since;
 
-		private boolean cancelled;
+		private long grantedNanos;
 
-		private WaitingRound(long since, Supplier<CompletionStage<Verdict>> round, Timer.Cancellable timeout) {
+		private boolean released;
+
+		private Permit(long since) {
 			this.since = since;
-			this.round = round;
-			this.timeout = timeout;
 		}
 
 		/**
-		 * Move this round to the place of one that has been waiting since another time.
+		 * Return a future that completes when the round may begin, unless this permit is
+		 * released first.
+		 */
+		public CompletableFuture<?> granted() {
+			return this.granted;
+		}
+
+		private void grant() {
+			if (!this.released) {
+				this.grantedNanos = RoundLimiter.this.clocks.nanoTime();
+				this.granted.complete(null);
+			}
+		}
+
+		/**
+		 * Change the time that orders this permit, if it is still waiting.
 		 */
 		public void reorder(long since) {
 			if (RoundLimiter.this.waiting.remove(this)) {
@@ -150,14 +147,24 @@ public final class RoundLimiter {
 			}
 		}
 
-		public void cancel() {
-			this.cancelled = true;
-			this.timeout.cancel();
-			RoundLimiter.this.waiting.remove(this);
-		}
-
-		private CompletionStage<Verdict> begin() {
-			return this.cancelled ? CompletableFuture.completedStage(Verdict.ABANDONED) : this.round.get();
+		/**
+		 * Stop waiting, or make room for another round. Further calls have no effect.
+		 * @param verdict how the round has ended, or {@code ABANDONED} if it never began
+		 */
+		public void release(Verdict verdict) {
+			boolean running = !this.released && !RoundLimiter.this.waiting.remove(this);
+			this.released = true;
+			if (running) {
+				RoundLimiter.this.running--;
+				try {
+					if (this.granted.isDone()) {
+						adaptLimit(verdict, RoundLimiter.this.clocks.nanoTime() - this.grantedNanos);
+					}
+				}
+				finally {
+					grantWaitingPermits();
+				}
+			}
 		}
 
 	}

@@ -19,9 +19,9 @@ package io.github.redlock.quorum.round;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.github.redlock.quorum.round.RoundLimiter.Permit;
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Timer;
@@ -32,25 +32,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Tests for {@link RoundLimiter}.
  */
-class RoundLimiterTests implements Clocks, Timer {
+class RoundLimiterTests implements Clocks {
 
 	private static final int LOWEST_LIMIT = 16;
 
-	private static final Duration WAIT_TIME = Duration.ofSeconds(5);
-
-	private final EventLoop loop = new EventLoop(Runnable::run, this, () -> 0);
+	private final EventLoop loop = new EventLoop(Runnable::run, (task, delay) -> Timer.Cancellable.NONE, () -> 0);
 
 	private final RoundLimiter limiter = new RoundLimiter(Duration.ofMillis(50), this, this.loop);
 
-	private final List<CompletableFuture<Verdict>> running = new ArrayList<>();
+	private final List<Permit> running = new ArrayList<>();
 
 	private final List<Long> begun = new ArrayList<>();
-
-	private final List<Runnable> expiries = new ArrayList<>();
-
-	private final List<Runnable> cancelled = new ArrayList<>();
-
-	private final List<Long> expired = new ArrayList<>();
 
 	private long nanos;
 
@@ -89,10 +81,10 @@ class RoundLimiterTests implements Clocks, Timer {
 		AtomicInteger ended = new AtomicInteger();
 		int many = 100_000;
 		for (int i = 0; i < many; i++) {
-			this.limiter.begin(100, () -> {
+			Permit permit = this.limiter.request(100);
+			permit.granted().thenRun(() -> {
 				ended.incrementAndGet();
-				return CompletableFuture.completedFuture(Verdict.WON);
-			}, WAIT_TIME, () -> {
+				permit.release(Verdict.WON);
 			});
 		}
 		end(1);
@@ -100,14 +92,14 @@ class RoundLimiterTests implements Clocks, Timer {
 	}
 
 	@Test
-	void onlyRoundsThatHaveNotBegunExpire() {
+	void permitThatIsReleasedTwiceMakesRoomForOneRound() {
 		for (long i = 0; i < LOWEST_LIMIT + 3; i++) {
 			begin(i);
 		}
-		end(1);
-		assertThat(this.expiries).hasSize(3);
-		this.expiries.stream().filter((expiry) -> !this.cancelled.contains(expiry)).forEach(Runnable::run);
-		assertThat(this.expired).containsExactly(LOWEST_LIMIT + 2L);
+		Permit permit = this.running.get(0);
+		permit.release(Verdict.NO_QUORUM);
+		permit.release(Verdict.ABANDONED);
+		assertThat(this.limiter.waiting()).isEqualTo(2);
 	}
 
 	@Test
@@ -115,9 +107,9 @@ class RoundLimiterTests implements Clocks, Timer {
 		for (long i = 0; i < LOWEST_LIMIT; i++) {
 			begin(i);
 		}
-		begin(100).cancel();
-		assertThat(this.limiter.waiting()).isZero();
-		assertThat(this.cancelled).hasSize(1);
+		begin(100).release(Verdict.ABANDONED);
+		begin(200);
+		assertThat(this.limiter.waiting()).isOne();
 		end(1);
 		assertThat(this.begun).doesNotContain(100L);
 	}
@@ -127,10 +119,10 @@ class RoundLimiterTests implements Clocks, Timer {
 		for (long i = 0; i < LOWEST_LIMIT; i++) {
 			begin(i);
 		}
-		RoundLimiter.WaitingRound round = begin(100);
+		Permit round = begin(100);
 		this.loop.execute(() -> {
 			end(1);
-			round.cancel();
+			round.release(Verdict.ABANDONED);
 		});
 		begin(200);
 		begin(300);
@@ -143,7 +135,7 @@ class RoundLimiterTests implements Clocks, Timer {
 			begin(i);
 		}
 		begin(200);
-		RoundLimiter.WaitingRound poll = begin(300);
+		Permit poll = begin(300);
 		poll.reorder(100);
 		end(1);
 		poll.reorder(100);
@@ -151,25 +143,19 @@ class RoundLimiterTests implements Clocks, Timer {
 		assertThat(this.begun).endsWith(300L, 200L).doesNotHaveDuplicates();
 	}
 
-	private RoundLimiter.WaitingRound begin(long since) {
-		return this.limiter.begin(since, () -> {
+	private Permit begin(long since) {
+		Permit permit = this.limiter.request(since);
+		permit.granted().thenRun(() -> {
 			this.begun.add(since);
-			CompletableFuture<Verdict> round = new CompletableFuture<>();
-			this.running.add(round);
-			return round;
-		}, WAIT_TIME, () -> this.expired.add(since));
+			this.running.add(permit);
+		});
+		return permit;
 	}
 
 	private void end(int rounds) {
 		for (int i = 0; i < rounds; i++) {
-			this.running.remove(0).complete(Verdict.WON);
+			this.running.remove(0).release(Verdict.WON);
 		}
-	}
-
-	@Override
-	public Cancellable schedule(Runnable task, Duration delay) {
-		this.expiries.add(task);
-		return () -> this.cancelled.add(task);
 	}
 
 	@Override

@@ -1,0 +1,319 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.quorum.queue;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.github.redlock.quorum.QuorumObserver;
+import io.github.redlock.quorum.master.AcquireReply;
+import io.github.redlock.quorum.master.LockNode;
+import io.github.redlock.quorum.master.LockRequest;
+import io.github.redlock.quorum.master.TimedReply;
+import io.github.redlock.quorum.round.Grant;
+import io.github.redlock.quorum.round.LostRound;
+import io.github.redlock.quorum.round.Quorum;
+import io.github.redlock.quorum.round.QuorumSettings;
+import io.github.redlock.quorum.round.RoundLimiter;
+import io.github.redlock.quorum.round.RoundLimiter.Permit;
+import io.github.redlock.quorum.time.Clocks;
+import io.github.redlock.quorum.time.EventLoop;
+import io.github.redlock.quorum.time.Timer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Three masters in virtual time, whose replies and announcements a test chooses, and the
+ * contenders that ask them.
+ */
+final class ScriptedMasters implements Clocks, Timer {
+
+	private static final Duration LONG = Duration.ofMinutes(1);
+
+	private final List<Node> nodes = Stream.generate(Node::new).limit(3).toList();
+
+	private final List<Task> tasks = new ArrayList<>();
+
+	private final Map<Contender, PatientCaller> callers = new HashMap<>();
+
+	private final Quorum quorum;
+
+	private final Announcements announcements;
+
+	private long nanos = 1_000;
+
+	ScriptedMasters(Duration nodeTimeout) {
+		QuorumSettings settings = new QuorumSettings(nodeTimeout, Duration.ofMillis(5), Duration.ofMillis(100), LONG);
+		this.quorum = Quorum.of(this.nodes.stream().map(Node::proxy).toList(), settings, this,
+				new EventLoop(Runnable::run, this, () -> 0), QuorumObserver.NONE);
+		this.announcements = new Announcements(this.quorum, "this");
+		this.announcements.subscribe();
+	}
+
+	Quorum quorum() {
+		return this.quorum;
+	}
+
+	Announcements announcements() {
+		return this.announcements;
+	}
+
+	Contender contender(List<String> keys) {
+		PatientCaller caller = new PatientCaller(keys);
+		Contender contender = new Contender(caller, this.quorum, new Tickets(this::wallMicros), this.announcements,
+				new Random(1));
+		this.callers.put(contender, caller);
+		return contender;
+	}
+
+	Contender begin(List<String> keys) {
+		Contender contender = contender(keys);
+		onLoop(() -> contender.begin(Duration.ZERO));
+		return contender;
+	}
+
+	void stop(Contender contender) {
+		this.callers.get(contender).done = true;
+		onLoop(contender::stop);
+	}
+
+	void onLoop(Runnable task) {
+		CompletableFuture.runAsync(task, this.quorum.loop()).join();
+	}
+
+	/**
+	 * Let all masters reply to their oldest acquisition.
+	 */
+	void reply(AcquireReply reply) {
+		IntStream.range(0, this.nodes.size()).forEach((master) -> reply(master, reply));
+	}
+
+	void reply(int master, AcquireReply reply) {
+		this.nodes.get(master).acquisitions.remove().complete(new TimedReply(reply, wallMicros()));
+	}
+
+	void announce(int master, String key, int ahead) {
+		this.nodes.get(master).announced.accept(key, ahead);
+	}
+
+	void confirmSubscription(int master) {
+		this.nodes.get(master).subscribed.run();
+	}
+
+	void publishRelease(int master) {
+		this.nodes.get(master).releaseSubscriptions.forEach((subscription) -> subscription.listener.run());
+	}
+
+	/**
+	 * Return by master for how many keys it publishes releases.
+	 */
+	List<Integer> subscribedKeys() {
+		return this.nodes.stream()
+			.map((node) -> node.releaseSubscriptions.stream().mapToInt(Subscription::keys).sum())
+			.toList();
+	}
+
+	/**
+	 * Let further callers arrive a little later, until one of them has to wait.
+	 * @return the permit of one whose round is running
+	 */
+	Permit exhaustLimiter() {
+		run(Duration.ofMillis(1));
+		RoundLimiter limiter = this.quorum.limiter();
+		Permit first = limiter.request(this.nanos);
+		while (limiter.waiting() == 0) {
+			limiter.request(this.nanos);
+		}
+		return first;
+	}
+
+	/**
+	 * Let time pass without running the timers.
+	 */
+	void pause(Duration time) {
+		this.nanos += time.toNanos();
+	}
+
+	void run(Duration time) {
+		long end = this.nanos + time.toNanos();
+		while (!this.tasks.isEmpty() && this.tasks.get(0).at <= end) {
+			Task task = this.tasks.remove(0);
+			this.nanos = Math.max(this.nanos, task.at);
+			task.code.run();
+		}
+		this.nanos = end;
+	}
+
+	int timers() {
+		return this.tasks.size();
+	}
+
+	@Override
+	public Cancellable schedule(Runnable code, Duration delay) {
+		Task task = new Task(this.nanos + delay.toNanos(), code);
+		this.tasks.add(task);
+		this.tasks.sort(Comparator.comparingLong(Task::at));
+		return () -> this.tasks.remove(task);
+	}
+
+	@Override
+	public long nanoTime() {
+		return this.nanos;
+	}
+
+	@Override
+	public long wallMicros() {
+		return this.nanos / 1_000;
+	}
+
+	private record Task(long at, Runnable code) {
+	}
+
+	private record Subscription(int keys, Runnable listener) {
+	}
+
+	private static final class Node implements InvocationHandler {
+
+		private final Queue<CompletableFuture<TimedReply>> acquisitions = new ArrayDeque<>();
+
+		private final Set<Subscription> releaseSubscriptions = new HashSet<>();
+
+		private ObjIntConsumer<String> announced;
+
+		private Runnable subscribed;
+
+		private LockNode proxy() {
+			return (LockNode) Proxy.newProxyInstance(LockNode.class.getClassLoader(), new Class<?>[] { LockNode.class },
+					this);
+		}
+
+		@Override
+		@SuppressWarnings("unchecked")
+		public @Nullable Object invoke(Object proxy, Method method, @Nullable Object[] arguments) throws Throwable {
+			return switch (method.getName()) {
+				case "name" -> "master";
+				case "acquire" -> {
+					CompletableFuture<TimedReply> reply = new CompletableFuture<>();
+					this.acquisitions.add(reply);
+					yield reply;
+				}
+				case "release" -> CompletableFuture.completedStage(true);
+				case "subscribe" -> {
+					this.subscribed = (Runnable) arguments[1];
+					this.announced = (ObjIntConsumer<String>) arguments[2];
+					yield null;
+				}
+				case "subscribeToReleases" -> {
+					Subscription subscription = new Subscription(((List<?>) arguments[0]).size(),
+							(Runnable) arguments[1]);
+					this.releaseSubscriptions.add(subscription);
+					yield (Cancellable) () -> this.releaseSubscriptions.remove(subscription);
+				}
+				default -> InvocationHandler.invokeDefault(proxy, method, arguments);
+			};
+		}
+
+	}
+
+	/**
+	 * Always has time left.
+	 */
+	private final class PatientCaller implements Contender.Caller {
+
+		private final List<String> keys;
+
+		private final long start = nanoTime();
+
+		private boolean done;
+
+		PatientCaller(List<String> keys) {
+			this.keys = keys;
+		}
+
+		@Override
+		public List<String> keys() {
+			return this.keys;
+		}
+
+		@Override
+		public long startNanos() {
+			return this.start;
+		}
+
+		@Override
+		public Duration timeLeft() {
+			return LONG;
+		}
+
+		@Override
+		public boolean isDoneWaiting() {
+			return this.done;
+		}
+
+		@Override
+		public boolean isCancelled() {
+			return false;
+		}
+
+		@Override
+		public boolean expectsBatch() {
+			return false;
+		}
+
+		@Override
+		public LockRequest newRequest(long ticket, int tokens) {
+			return new LockRequest(this.keys, "owner", LONG, ticket, tokens);
+		}
+
+		@Override
+		public void runOrFail(Runnable step) {
+			step.run();
+		}
+
+		@Override
+		public void succeed(Grant grant) {
+			this.done = true;
+		}
+
+		@Override
+		public void giveUp(LostRound lost) {
+			this.done = true;
+		}
+
+		@Override
+		public void giveUpOverloaded() {
+			this.done = true;
+		}
+
+	}
+
+}
