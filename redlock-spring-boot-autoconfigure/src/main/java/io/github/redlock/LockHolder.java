@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
  * on since then; if masters have lost the lock meanwhile, the time may be too late
  * @param remaining the time until the lock expires unless it is renewed, or {@code null}
  * if it never expires
- * @param token the largest fencing token that the masters have allocated for the key, or
- * zero if they have none; the holder's own token may be smaller, so never fence with this
- * one
+ * @param token the fencing token with which the holder's instance acquired the lock; each
+ * thread that has taken it over since then has the next one, so never fence with this
+ * one; for plain Redisson or several holders, the largest token of the key, or zero
  * @param waiting the number of instances that wait for the lock; one that has crashed may
  * count for another 20 seconds plus twice its node timeout, and callers behind a holder
  * in their own instance do not count

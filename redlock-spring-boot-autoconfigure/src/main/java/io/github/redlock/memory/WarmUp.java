@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 import io.github.redlock.Lease;
 import io.github.redlock.RedLockClient;
@@ -66,7 +67,8 @@ public final class WarmUp {
 	}
 
 	/**
-	 * Pass a lock to a caller of the same process, and then to another process.
+	 * Pass a lock to a caller of the same process, and then to another process. The
+	 * second caller of the first process has another lease, which ends the batch.
 	 * @return whether both have received it
 	 */
 	static boolean run() {
@@ -74,9 +76,8 @@ public final class WarmUp {
 		RedLockClient one = process(node);
 		RedLockClient other = process(node);
 		List<CompletableFuture<Void>> waiters = one.lock(KEY)
-			.call(() -> List.of(one, one, other)
-				.stream()
-				.map((client) -> client.lock(KEY).acquireAsync().thenAccept(Lease::closeAsync))
+			.call(() -> Stream.of(one.lock(KEY), one.lock(KEY).lease(LONG.dividedBy(2)), other.lock(KEY))
+				.map((lock) -> lock.acquireAsync().thenAccept(Lease::closeAsync))
 				.toList());
 		node.close();
 		return waiters.stream().allMatch((waiter) -> waiter.isDone() && !waiter.isCompletedExceptionally());

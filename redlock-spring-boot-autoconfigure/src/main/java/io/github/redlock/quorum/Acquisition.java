@@ -69,9 +69,6 @@ final class Acquisition implements Contender.Caller {
 	/** Is replaced once it has received the outcome, so that it receives only one. */
 	private QuorumObserver.Acquiring observation;
 
-	/** Whether it was queued behind other callers, and has a wait time. */
-	private boolean queuedLocally;
-
 	/** Whether the caller no longer waits. A holder stays in the queues. */
 	private boolean doneWaiting;
 
@@ -147,7 +144,6 @@ final class Acquisition implements Contender.Caller {
 			this.queueTimeout.beginGracePeriod();
 		}
 		else {
-			this.queuedLocally = true;
 			this.queueTimeout.beginGracePeriodAfter(timeLeft());
 		}
 	}
@@ -163,13 +159,8 @@ final class Acquisition implements Contender.Caller {
 	}
 
 	@Override
-	public boolean expectsBatch() {
-		return this.queuedLocally || successor() != null;
-	}
-
-	@Override
-	public LockRequest newRequest(long ticket, int tokens) {
-		return new LockRequest(this.keys, this.context.newOwner(), this.lease, ticket, tokens);
+	public LockRequest newRequest(long ticket) {
+		return new LockRequest(this.keys, this.context.newOwner(), this.lease, ticket, LockRequest.BATCH_SIZE);
 	}
 
 	@Override

@@ -74,7 +74,7 @@
  * counted from before the masters were asked.
  * <dt>fencing token
  * <dd>A number that grows with each lease on a key: the time in microseconds, or more if
- * a master has stored a larger one. A batch of leases allocates several numbers. The
+ * a master has stored a larger one. A round allocates one for each lease of a batch. The
  * masters store the last one, and the largest of these is written back unless a majority
  * has it.
  * <dt>owner
@@ -111,8 +111,8 @@
  * <li>How often a suspended master is pinged, and a release retried:
  * {@code MasterWatch.MAINTENANCE_INTERVAL}.
  * <li>How a lock is restored on a master that lacks it: {@code LeaseKeeper.repair}.
- * <li>How many callers of one process may pass on a lock, and for how long: the constants
- * in {@code Grant}.
+ * <li>How many callers of one process may pass on a lock, and for how long:
+ * {@code LockRequest.BATCH_SIZE}, and the constants in {@code Grant}.
  * <li>How long a free lock is reserved for the first process in the queue: twice its own
  * node timeout, which {@code AcquisitionContext.of} encodes in its name.
  * {@code ExtraRounds} outlasts that.

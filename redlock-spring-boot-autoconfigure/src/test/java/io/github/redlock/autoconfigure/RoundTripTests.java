@@ -162,7 +162,7 @@ class RoundTripTests {
 		long[] scripts = scripts();
 		try (Lease lease = client.redLock.lock("skewed").acquire()) {
 			assertThat(lease.token()).isEqualTo(ahead + 1);
-			assertThat(stored(1, "skewed")).isEqualTo(stored(2, "skewed")).isEqualTo(lease.token());
+			assertThat(stored(1, "skewed")).isEqualTo(stored(2, "skewed")).isEqualTo(ahead + LockRequest.BATCH_SIZE);
 		}
 		MasterProbe.awaitAll(client.locks);
 		long[] after = scripts();

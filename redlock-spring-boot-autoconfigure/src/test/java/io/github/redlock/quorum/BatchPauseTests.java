@@ -43,8 +43,8 @@ class BatchPauseTests {
 
 	private final QuorumLocks process = this.world.processWithBatchPause(PAUSE);
 
-	/** It had no successor when it asked, so its batch has one lease. */
-	private final Lease first = acquire("a", PATIENT).join();
+	/** The other callers have another lease, so its batch ends with it. */
+	private final Lease first = acquire("a", PATIENT.withLease(PausedWorld.LEASE.minus(MOMENT))).join();
 
 	@ParameterizedTest
 	@ValueSource(strings = { "a", "a b" })

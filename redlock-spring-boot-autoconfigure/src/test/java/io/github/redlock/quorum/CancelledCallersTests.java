@@ -87,7 +87,7 @@ class CancelledCallersTests {
 
 	@Test
 	void passTheLockOnWithinABatchDespiteAtLeast() {
-		Lease holder = beginBatch();
+		Lease holder = this.process.acquireAsync(List.of("a"), PATIENT).join();
 		CompletableFuture<Lease> cancelled = this.process.acquireAsync(List.of("a"), RETAINED);
 		CompletableFuture<Lease> next = this.process.acquireAsync(List.of("a"), PATIENT);
 		int before = this.world.requests();
@@ -102,7 +102,7 @@ class CancelledCallersTests {
 
 	@Test
 	void keepNoLockWhileACallbackOfTheirTimeoutIsRunning() {
-		Lease holder = beginBatch();
+		Lease holder = this.process.acquireAsync(List.of("a"), PATIENT).join();
 		CompletableFuture<Lease> timedOut = this.process.acquireAsync(List.of("a"), RETAINED);
 		CompletableFuture<Lease> next = this.process.acquireAsync(List.of("a"), PATIENT);
 		// registered last, so it runs before the callback that cancels the acquisition
@@ -113,14 +113,6 @@ class CancelledCallersTests {
 		timedOut.completeExceptionally(new TimeoutException());
 		assertThat(servedMeanwhile).isCompletedWithValue(true);
 		assertThat(next).isCompleted();
-	}
-
-	// a caller that is alone allocates no tokens for a batch
-	private Lease beginBatch() {
-		Lease first = this.process.acquireAsync(List.of("a"), PATIENT).join();
-		CompletableFuture<Lease> second = this.process.acquireAsync(List.of("a"), PATIENT);
-		first.close();
-		return second.join();
 	}
 
 	private void deliverAnnouncements() {

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 
 import io.github.redlock.Lease;
 import io.github.redlock.LockBusyException;
-import io.github.redlock.quorum.round.Grant;
+import io.github.redlock.quorum.master.LockRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -56,7 +56,7 @@ class ContentionTests {
 	@Test
 	void processesAskOnceToEnterTheQueueAndOnceForEachBatch() {
 		List<QuorumLocks> processes = IntStream.range(0, 4).mapToObj((i) -> this.world.process()).toList();
-		int callers = BATCHES * Grant.MAX_BATCH_SIZE;
+		int callers = BATCHES * LockRequest.BATCH_SIZE;
 		for (int i = 0; i < callers; i++) {
 			acquire(processes.get(i % processes.size()));
 		}

@@ -69,16 +69,13 @@ class DeferredReleaseTests {
 	void lockIsNotPassedOnWithinABatchBeforeTheWorkHasEnded() {
 		Lease first = acquire(this.process).join();
 		CompletableFuture<Lease> second = acquire(this.process);
-		CompletableFuture<Lease> third = acquire(this.process);
+		first.deferRelease(this.work);
 		first.closeAsync();
 		this.world.run(MOMENT);
-		second.join().deferRelease(this.work);
-		second.join().closeAsync();
-		this.world.run(MOMENT);
-		assertThat(third).isNotDone();
+		assertThat(second).isNotDone();
 		int requests = this.world.requests();
 		this.work.complete(null);
-		assertThat(third).isCompleted();
+		assertThat(second).isCompleted();
 		assertThat(this.world.requests()).isEqualTo(requests);
 	}
 

@@ -38,6 +38,9 @@ class EndOfBatchTests {
 
 	private static final LockOptions PATIENT = new LockOptions(PausedWorld.LEASE, Duration.ofMinutes(1));
 
+	/** A lock is not passed on to a caller with another lease. */
+	private static final LockOptions LAST_OF_BATCH = PATIENT.withLease(PausedWorld.LEASE.minusMillis(1));
+
 	private static final LockOptions ONCE = PATIENT.withWaitFor(Duration.ZERO);
 
 	private final PausedWorld world = new PausedWorld();
@@ -51,7 +54,7 @@ class EndOfBatchTests {
 	@BeforeEach
 	void holdTheLockWithASuccessor() {
 		CompletableFuture<Lease> other = acquireElsewhere();
-		this.holder = this.process.acquireAsync(KEYS, PATIENT);
+		this.holder = this.process.acquireAsync(KEYS, LAST_OF_BATCH);
 		release(other);
 		this.successor = this.process.acquireAsync(KEYS, PATIENT);
 	}
@@ -211,7 +214,7 @@ class EndOfBatchTests {
 		this.world.delayMessages(Duration.ofMillis(70), Duration.ofMillis(70));
 		List<String> keys = IntStream.range(0, 1000).mapToObj((i) -> "key:" + i).toList();
 		for (String key : keys) {
-			CompletableFuture<Lease> first = busy.acquireAsync(List.of(key), PATIENT);
+			CompletableFuture<Lease> first = busy.acquireAsync(List.of(key), LAST_OF_BATCH);
 			CompletableFuture<Lease> second = busy.acquireAsync(List.of(key), PATIENT);
 			release(first);
 			this.world.run(Duration.ofMillis(2));

@@ -30,6 +30,7 @@ import io.github.redlock.LockBusyException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -53,9 +54,11 @@ class ManyKeysTests {
 
 	private final CountingKeys keys = new CountingKeys();
 
-	@Test
-	void succeedsAHolderInLinearTime() {
-		Lease holder = this.process.acquireAsync(new CountingKeys(), PATIENT).join();
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void succeedsAHolderInLinearTime(boolean sameLease) {
+		LockOptions options = sameLease ? PATIENT : PATIENT.withLease(Duration.ofSeconds(1));
+		Lease holder = this.process.acquireAsync(new CountingKeys(), options).join();
 		CompletableFuture<Lease> next = this.process.acquireAsync(this.keys, PATIENT);
 		holder.closeAsync();
 		assertThat(next).isCompleted();

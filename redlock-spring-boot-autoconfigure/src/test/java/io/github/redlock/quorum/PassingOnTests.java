@@ -19,7 +19,6 @@ package io.github.redlock.quorum;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 import io.github.redlock.Lease;
 import io.github.redlock.RedLockException;
@@ -52,11 +51,8 @@ class PassingOnTests {
 
 	@BeforeEach
 	void beginABatch() {
-		Lease before = acquire().join();
-		CompletableFuture<Lease> first = acquire();
+		this.holder = acquire().join();
 		this.successor = acquire();
-		before.close();
-		this.holder = first.join();
 		this.owner = this.world.holder("a");
 	}
 
@@ -70,15 +66,12 @@ class PassingOnTests {
 	@Test
 	void doesNotPassOnALockAfterATenthOfItsLease() {
 		LockOptions brief = OPTIONS.withLease(MOMENT.multipliedBy(5));
-		List<CompletableFuture<Lease>> callers = Stream.generate(() -> this.process.acquireAsync(List.of("b"), brief))
-			.limit(3)
-			.toList();
-		callers.get(0).join().close();
-		Lease firstOfBatch = callers.get(1).join();
-		Duration validity = firstOfBatch.remaining();
+		Lease first = this.process.acquireAsync(List.of("b"), brief).join();
+		CompletableFuture<Lease> second = this.process.acquireAsync(List.of("b"), brief);
+		Duration validity = first.remaining();
 		this.world.run(MOMENT);
-		firstOfBatch.close();
-		assertThat(callers.get(2).join().remaining()).isEqualTo(validity);
+		first.close();
+		assertThat(second.join().remaining()).isEqualTo(validity);
 	}
 
 	@Test

@@ -47,7 +47,6 @@ import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.QueueState;
 import io.github.redlock.quorum.master.TimedReply;
-import io.github.redlock.quorum.round.Grant;
 import io.github.redlock.quorum.round.QuorumSettings;
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
@@ -574,6 +573,7 @@ class QueueTests implements InvocationHandler, Clocks {
 		Lease first = acquire(locks).join();
 		CompletableFuture<Lease> second = acquire(locks);
 		this.released = new CompletableFuture<>();
+		this.nanos += Duration.ofMillis(100).toNanos();
 		this.calls.clear();
 		first.closeAsync();
 		assertThat(this.calls).containsExactly("release", "acquire");
@@ -581,20 +581,18 @@ class QueueTests implements InvocationHandler, Clocks {
 	}
 
 	@Test
-	void twoCallersThatTakeTurnsFormABatch() {
+	void callerThatArrivesAfterTheGrantJoinsTheBatch() {
 		this.granting = true;
 		QuorumLocks locks = locks(Runnable::run);
 		Lease first = acquire(locks).join();
 		CompletableFuture<Lease> second = acquire(locks);
-		first.close();
-		CompletableFuture<Lease> firstAgain = acquire(locks);
-		assertThat(acquiresOf(second.join()::close)).isZero();
-		assertThat(firstAgain).isCompleted();
+		assertThat(acquiresOf(first::close)).isZero();
+		assertThat(second.getNow(null).token()).isEqualTo(first.token() + 1);
 	}
 
 	@Test
 	void asksTheMastersAgainAfterManyHandOvers() {
-		assertThat(callersInARow(Duration.ZERO)).isEqualTo(Grant.MAX_BATCH_SIZE);
+		assertThat(callersInARow(Duration.ZERO)).isEqualTo(LockRequest.BATCH_SIZE);
 	}
 
 	@Test
@@ -606,12 +604,10 @@ class QueueTests implements InvocationHandler, Clocks {
 		this.granting = true;
 		QuorumLocks locks = locks(Runnable::run);
 		List<CompletableFuture<Lease>> all = Stream.generate(() -> acquire(locks)).limit(30).toList();
-		// nobody else was waiting at the first request
-		all.get(0).join().close();
 		int callers = 1;
 		for (; callers < all.size(); callers++) {
 			this.nanos += work.toNanos();
-			if (acquiresOf(all.get(callers).join()::close) > 0) {
+			if (acquiresOf(all.get(callers - 1).join()::close) > 0) {
 				break;
 			}
 		}

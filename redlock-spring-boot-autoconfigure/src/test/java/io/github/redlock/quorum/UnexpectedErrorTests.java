@@ -236,7 +236,9 @@ class UnexpectedErrorTests {
 		@Nullable Throwable failureBehindFailedSuccessor() {
 			holdFor(10);
 			this.world.run(Duration.ofMillis(5));
-			CompletableFuture<Lease> successor = this.locks.acquireAsync(KEYS, OPTIONS);
+			// another lease ends the batch
+			CompletableFuture<Lease> successor = this.locks.acquireAsync(KEYS,
+					OPTIONS.withLease(OPTIONS.lease().plusMillis(1)));
 			this.other.acquireAsync(KEYS, OPTIONS);
 			this.world.run(Duration.ofMillis(15));
 			Throwable failure = failureOfSingleAttempt();

@@ -135,7 +135,7 @@ class BasicsTests extends TwoInstances {
 					assertThat(holder.instance()).endsWith(":" + ProcessHandle.current().pid());
 					assertThat(holder.since()).isCloseTo(before, within(1, ChronoUnit.SECONDS));
 					assertThat(holder.remaining()).isBetween(Duration.ofSeconds(1), Duration.ofSeconds(10));
-					assertThat(holder.token()).isGreaterThanOrEqualTo(lease.token());
+					assertThat(holder.token()).isEqualTo(lease.token());
 					assertThat(holder.waiting()).isEqualTo(1);
 				}));
 			waiting.cancel(false);

@@ -257,7 +257,7 @@ class ConsoleState {
 	 * @param instance the name of the holder's instance, or {@code null}
 	 * @param remaining the milliseconds until it expires, or {@code null} if it never
 	 * does; zero if it has expired or been renewed since it was found
-	 * @param token the last fencing token that was issued for the key
+	 * @param token the fencing token with which the holder's instance acquired the lock
 	 * @param waiting the number of waiting instances
 	 * @param dated whether the holder has received the token, so that it is the time of
 	 * the acquisition in microseconds since the epoch

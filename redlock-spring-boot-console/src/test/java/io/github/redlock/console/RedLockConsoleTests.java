@@ -143,7 +143,7 @@ class RedLockConsoleTests {
 				String state = get("actuator/redlockconsole/state?key=orders:42").body();
 				assertThat(JsonPath.<String>read(state, "$.locks[0].key")).isEqualTo("orders:42");
 				assertThat(JsonPath.<String>read(state, "$.locks[0].instance")).isEqualTo("other");
-				assertThat(JsonPath.<Long>read(state, "$.locks[0].token")).isGreaterThanOrEqualTo(lease.token());
+				assertThat(JsonPath.<Long>read(state, "$.locks[0].token")).isEqualTo(lease.token());
 				assertThat(JsonPath.<String>read(state, "$.lookedUp.lock.instance")).isEqualTo("other");
 				assertThat(JsonPath.<Integer>read(state, "$.voting")).isEqualTo(3);
 			});

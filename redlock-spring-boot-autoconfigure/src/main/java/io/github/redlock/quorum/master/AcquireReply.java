@@ -130,10 +130,13 @@ public sealed interface AcquireReply {
 			@Nullable String instance, boolean isForeign) implements AcquireReply {
 
 		public LockHolder asHolderOf(String key) {
-			// a token is the time of the acquisition, but may expire during a long hold
-			boolean dated = !this.isForeign && this.token != 0;
-			Instant since = dated ? Instant.EPOCH.plus(this.token, ChronoUnit.MICROS) : null;
-			return new LockHolder(key, this.instance, since, this.remaining, this.token, this.queue.others());
+			if (this.isForeign || this.token == 0) {
+				// it has no token, or that has expired during a long hold
+				return new LockHolder(key, this.instance, null, this.remaining, this.token, this.queue.others());
+			}
+			// the last token of a batch is the time of the acquisition
+			return new LockHolder(key, this.instance, Instant.EPOCH.plus(this.token, ChronoUnit.MICROS), this.remaining,
+					this.token - LockRequest.BATCH_SIZE + 1, this.queue.others());
 		}
 
 		@Override

@@ -36,6 +36,13 @@ import io.github.redlock.quorum.time.Durations;
  */
 public record LockRequest(List<String> keys, String owner, Duration lease, long ticket, int tokens) {
 
+	/**
+	 * How many callers of one process may hold a lock in a row. Each round allocates a
+	 * fencing token for each of them. Tokens count microseconds, so they would outrun the
+	 * clock if a round took fewer of these.
+	 */
+	public static final int BATCH_SIZE = 24;
+
 	private static final int RANDOM_DIGITS = 8;
 
 	private static final int PROCESS_DIGITS = 12;

@@ -148,17 +148,15 @@ public final class Contender {
 	}
 
 	private Round newRound() {
-		// tokens count microseconds, so a range in every round could outrun the clock
-		LockRequest request = newRequest(this.caller.expectsBatch() ? Grant.MAX_BATCH_SIZE : 1);
-		return Round.create(this.quorum, request, this.policy.splitTimeout(stepTimeout()), this.caller.timeLeft());
+		return Round.create(this.quorum, newRequest(), this.policy.splitTimeout(stepTimeout()), this.caller.timeLeft());
 	}
 
-	private LockRequest newRequest(int tokens) {
+	private LockRequest newRequest() {
 		if (this.ticket == 0) {
 			this.ticket = this.tickets.next();
 			this.ticketNanos = this.quorum.clocks().nanoTime();
 		}
-		return this.caller.newRequest(this.ticket, tokens);
+		return this.caller.newRequest(this.ticket);
 	}
 
 	// even a caller without time left allows each step one call timeout
@@ -290,7 +288,7 @@ public final class Contender {
 		}
 		// after NO_QUORUM, the release of the round has left the queues
 		else if (lost == null || lost.verdict() != Verdict.NO_QUORUM) {
-			LockRequest request = newRequest(1);
+			LockRequest request = newRequest();
 			this.quorum.masters().forEach((master) -> master.leaveQueues(request));
 		}
 	}
@@ -329,11 +327,8 @@ public final class Contender {
 		/** Return whether it was cancelled. It may still win the current round. */
 		boolean isCancelled();
 
-		/** Return whether the lock is likely to be passed on within this process. */
-		boolean expectsBatch();
-
-		/** Create a request with a new owner, for a number of fencing tokens. */
-		LockRequest newRequest(long ticket, int tokens);
+		/** Create a request with a new owner. */
+		LockRequest newRequest(long ticket);
 
 		/** Run a step, and fail if it throws, since no further step would follow. */
 		void runOrFail(Runnable step);

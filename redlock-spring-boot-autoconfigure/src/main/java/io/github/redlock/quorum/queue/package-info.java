@@ -44,14 +44,12 @@
  * since. Under load, it waits behind other rounds, which rank by the arrival of their
  * callers.
  * <li><b>Batch.</b> The winner passes the lock on to its successor, the next caller for
- * the same keys, for a limited time ({@link io.github.redlock.quorum.round.Grant}). Then
- * the lock is released, and the next caller asks with a new ticket.
- * <li><b>Token range.</b> Each lease of a batch needs a fencing token. A round allocates
- * several if its caller has a wait time and was queued behind another one, or if one
- * waits behind it.
+ * the same keys, with the next of the fencing tokens that its round has allocated. When
+ * the tokens or the time are used up ({@link io.github.redlock.quorum.round.Grant}), the
+ * lock is released, and the next caller asks with a new ticket.
  * </ol>
  * <h2>Races and crashes</h2>
- * <ol start="10">
+ * <ol start="9">
  * <li><b>Reservation.</b> A master refuses a free lock to all but the first process, and
  * summons that one with another announcement.
  * <li><b>Eviction.</b> If the reservation expires, the first process is removed from the
@@ -63,7 +61,7 @@
  * case an orphaned lock has caused it.
  * </ol>
  * <h2>Callers that give up</h2>
- * <ol start="13">
+ * <ol start="12">
  * <li><b>Extra rounds.</b> After its wait time, a caller continues briefly unless a
  * majority names the same holder, or too few masters answer. Otherwise, all contenders
  * could fail on a free lock ({@code ExtraRounds}).
@@ -75,14 +73,14 @@
  * ticket was taken.
  * </ol>
  * <h2>Other contenders</h2>
- * <ol start="16">
+ * <ol start="15">
  * <li><b>Blocked process.</b> It is first for a free key, but waits for another one. Each
  * of its requests reserves the free key until the next one is due, so it need not be
  * summoned again and again.
  * <li><b>Foreign holder.</b> A client such as Redisson ignores the queues. A caller that
  * waits for one listens to the releases of its first 16 keys.
- * <li><b>Pause.</b> If {@code redlock.batch-pause} is set, the next queued caller pauses
- * after a batch, so that a foreign client can acquire the lock.
+ * <li><b>Pause</b>, only if {@code redlock.batch-pause} is set. The next queued caller
+ * pauses after a batch, so that a foreign client can acquire the lock.
  * </ol>
  * Round, owner, lease, fencing token, the timeouts and the limiter are needed for any
  * lock, contended or not. They are introduced in {@link io.github.redlock.quorum}.

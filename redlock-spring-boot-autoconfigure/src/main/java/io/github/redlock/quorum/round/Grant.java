@@ -37,12 +37,6 @@ public record Grant(Round round, Moment start, long token, Moment validSince, Du
 	/** A lease is passed on only while at most a tenth of it has elapsed. */
 	private static final int CONSUMED_DIVISOR = 10;
 
-	/**
-	 * How many callers of one process may hold a lock in a row. Then other processes can
-	 * acquire it. A round allocates one fencing token for each of them.
-	 */
-	public static final int MAX_BATCH_SIZE = 24;
-
 	/** How long the callers of one process may pass on a lock. */
 	private static final Duration MAX_BATCH_DURATION = Duration.ofMillis(100);
 
@@ -67,7 +61,6 @@ public record Grant(Round round, Moment start, long token, Moment validSince, Du
 	 */
 	public Optional<Grant> next(Duration lease, Duration atLeast, Moment now) {
 		Duration age = this.round.start().until(now);
-		// a round that expected no batch has only one token
 		boolean batchEnded = this.token == this.round.lastToken() || age.compareTo(MAX_BATCH_DURATION) >= 0;
 		// a renewal may have prolonged the lock, or be about to reveal its loss
 		boolean asRequested = lease.equals(this.round.request().lease()) && !this.round.isRenewed();

@@ -285,13 +285,8 @@ final class ScriptedMasters implements Clocks, Timer {
 		}
 
 		@Override
-		public boolean expectsBatch() {
-			return false;
-		}
-
-		@Override
-		public LockRequest newRequest(long ticket, int tokens) {
-			return new LockRequest(this.keys, "owner", LONG, ticket, tokens);
+		public LockRequest newRequest(long ticket) {
+			return new LockRequest(this.keys, "owner", LONG).withTicket(ticket);
 		}
 
 		@Override

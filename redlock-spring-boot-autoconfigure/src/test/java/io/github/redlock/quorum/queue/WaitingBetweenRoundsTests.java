@@ -29,12 +29,12 @@ import io.github.redlock.quorum.master.AcquireReply.Reserved;
 import io.github.redlock.quorum.master.QueueState;
 import io.github.redlock.quorum.round.RoundLimiter.Permit;
 import io.github.redlock.quorum.round.Verdict;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.InstanceOfAssertFactories.MAP;
 
 /**
  * Tests for the time at which a {@link Contender} asks three masters again, where the
@@ -292,7 +292,7 @@ class WaitingBetweenRoundsTests {
 	@Test
 	void isForgottenAfterItHasStopped() {
 		this.masters.stop(refused());
-		assertThat(this.masters.announcements()).extracting("recipients", MAP).isEmpty();
+		assertThat(this.masters.announcements()).extracting("recipients", InstanceOfAssertFactories.MAP).isEmpty();
 	}
 
 	@Test
