@@ -140,11 +140,8 @@ final class Acquisition implements Contender.Caller {
 		if (this.context.callers().isFirstForAllKeys(this)) {
 			this.contender.begin(Duration.ZERO);
 		}
-		else if (this.options.waitFor().isZero()) {
-			this.queueTimeout.beginGracePeriod();
-		}
 		else {
-			this.queueTimeout.beginGracePeriodAfter(timeLeft());
+			this.queueTimeout.begin(timeLeft());
 		}
 	}
 

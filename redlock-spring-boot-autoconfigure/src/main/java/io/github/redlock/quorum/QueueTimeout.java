@@ -62,11 +62,16 @@ final class QueueTimeout {
 		this.context = context;
 	}
 
-	void beginGracePeriodAfter(Duration delay) {
-		schedule(this::beginGracePeriod, delay);
+	void begin(Duration timeLeft) {
+		if (timeLeft.compareTo(Duration.ZERO) > 0) {
+			schedule(this::beginGracePeriod, timeLeft);
+		}
+		else {
+			beginGracePeriod();
+		}
 	}
 
-	void beginGracePeriod() {
+	private void beginGracePeriod() {
 		check(true);
 		if (!this.stopped) {
 			schedule(() -> check(false), this.context.quorum().callTimeout());
@@ -142,6 +147,7 @@ final class QueueTimeout {
 		return result.confirmedHolder() != null || !isWorthWaitingFor(predecessor);
 	}
 
+	// such a result is reported only if no predecessor is worth waiting for
 	private boolean mayHaveMissedARelease(LostRound result) {
 		return result.startNanos() - this.caller.startNanos() < 0;
 	}

@@ -114,6 +114,7 @@ public final class Contender {
 		Permit permit = this.quorum.limiter().request(poll ? this.quorum.clocks().nanoTime() : arrival);
 		this.permit = permit;
 		if (!permit.granted().isDone()) {
+			// it ceases to be a poll with an announcement, which may have arrived already
 			this.trigger.mayBeFree().thenRun(() -> permit.reorder(arrival));
 			this.timer = this.quorum.loop().scheduleForCaller(step(this::permitTimedOut), stepTimeout());
 		}
@@ -139,6 +140,7 @@ public final class Contender {
 			return;
 		}
 		this.rounds++;
+		this.trigger.cancelTimers();
 		this.trigger = new RetryTrigger(this.quorum);
 		this.announcements.register(this.caller.keys(), this.trigger);
 		Round next = newRound();
@@ -190,7 +192,7 @@ public final class Contender {
 		if (lost.verdict() == Verdict.BUSY && timeLeft.compareTo(Duration.ZERO) <= 0) {
 			// a missing reply may confirm the holder, which makes extra rounds pointless;
 			// after a split vote, the next round waits longer for replies instead
-			lost.holderResolved().thenRun(step(() -> retryOrGiveUp(lost, timeLeft)));
+			lost.relevantReplies().thenRun(step(() -> retryOrGiveUp(lost, timeLeft)));
 		}
 		else {
 			retryOrGiveUp(lost, timeLeft);
@@ -221,7 +223,7 @@ public final class Contender {
 		replies.masters(Granted.class::isInstance).forEach(trigger::markReady);
 		trigger.fireWithin(longest);
 		// the estimate counts missing replies as free, so it awaits those that may matter
-		lost.holderResolved().thenRun(step(() -> trigger.fireAtExpiry(replies.majorityFreeAfter())));
+		lost.relevantReplies().thenRun(step(() -> trigger.fireAtExpiry(replies.majorityFreeAfter())));
 		trigger.fired().thenRun(step(this::requestPermit));
 	}
 
@@ -246,7 +248,7 @@ public final class Contender {
 	}
 
 	public boolean isFirstRoundInLimiter() {
-		return this.rounds == 0 && this.permit != null;
+		return this.rounds == 0 && this.permit != null && !this.permit.granted().isDone();
 	}
 
 	/**
@@ -254,18 +256,18 @@ public final class Contender {
 	 * waiting.
 	 */
 	public void stop() {
-		this.timer.cancel();
-		// cancels its timers; the step that follows is skipped
-		this.trigger.fire();
-		this.announcements.unregister(this.caller.keys(), this.trigger);
-		if (this.foreignReleases != null) {
-			this.foreignReleases.cancel();
-		}
+		// these two first, so that an error below leaves neither a lock nor a permit
 		if (this.round != null) {
 			this.round.abandonIfUndecided();
 		}
 		if (this.permit != null) {
 			this.permit.release(Verdict.ABANDONED);
+		}
+		this.timer.cancel();
+		this.trigger.cancelTimers();
+		this.announcements.unregister(this.caller.keys(), this.trigger);
+		if (this.foreignReleases != null) {
+			this.foreignReleases.cancel();
 		}
 		this.sharedResult.notifyListeners();
 	}
@@ -280,14 +282,15 @@ public final class Contender {
 			return;
 		}
 		LostRound lost = lastLostRound();
-		boolean hasPlace = lost == null || lost.verdict().keepsPlaceInQueues();
+		Verdict loss = (lost != null) ? lost.verdict() : null;
+		boolean hasPlace = loss == null || loss.keepsPlaceInQueues();
 		if (hasPlace && successor != null && successor.mayInheritTicketTakenAt(this.ticketNanos)) {
 			successor.ticket = this.ticket;
 			successor.ticketNanos = this.ticketNanos;
 			successor.policy.inheritSplitVotes(this.policy);
 		}
-		// after NO_QUORUM, the release of the round has left the queues
-		else if (lost == null || lost.verdict() != Verdict.NO_QUORUM) {
+		// an abandoned round may have withdrawn its requests, instead of releasing them
+		else if (hasPlace || loss == Verdict.ABANDONED) {
 			LockRequest request = newRequest();
 			this.quorum.masters().forEach((master) -> master.leaveQueues(request));
 		}

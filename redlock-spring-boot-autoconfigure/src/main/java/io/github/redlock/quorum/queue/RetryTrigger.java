@@ -113,7 +113,7 @@ final class RetryTrigger {
 	}
 
 	/**
-	 * Fire after a delay, unless an announcement arrives first. Call this only once.
+	 * Fire after a delay, unless a later announcement cancels it. Call this only once.
 	 */
 	void fireAtExpiry(Duration delay) {
 		if (isBeforeTimeout(delay)) {
@@ -134,13 +134,14 @@ final class RetryTrigger {
 		return Timer.Cancellable.NONE;
 	}
 
-	/**
-	 * Fire now, and cancel the timers. Further calls have no effect.
-	 */
 	void fire() {
+		cancelTimers();
+		this.fired.complete(null);
+	}
+
+	void cancelTimers() {
 		this.timeout.cancel();
 		this.expiry.cancel();
-		this.fired.complete(null);
 	}
 
 }

@@ -72,7 +72,7 @@ public final class SharedResult {
 	void set(LostRound lost) {
 		this.lost = lost;
 		this.rechecking = false;
-		lost.holderResolved().thenRun(this::notifyListeners).exceptionally(EventLoop::logFailure);
+		lost.relevantReplies().thenRun(this::notifyListeners).exceptionally(EventLoop::logFailure);
 	}
 
 	void clear() {
@@ -83,7 +83,7 @@ public final class SharedResult {
 	 * Return whether there is a result that is not about to change.
 	 */
 	public boolean isResolved() {
-		return this.lost != null && !this.rechecking && this.lost.holderResolved().isDone();
+		return this.lost != null && !this.rechecking && this.lost.relevantReplies().isDone();
 	}
 
 	/**

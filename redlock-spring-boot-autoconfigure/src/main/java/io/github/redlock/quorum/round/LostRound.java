@@ -67,11 +67,11 @@ public record LostRound(Verdict verdict, LockRequest request, long startNanos, R
 	}
 
 	/**
-	 * Return a future that completes once {@link #confirmedHolder()} is unlikely to
-	 * change. If the lock may be held, but no majority names the holder yet, that takes
-	 * all replies.
+	 * Return a future that completes once no further reply is likely to change
+	 * {@link #confirmedHolder()}, which may remain {@code null}. If the lock may be held,
+	 * but no majority names the holder yet, that takes all replies.
 	 */
-	public CompletableFuture<?> holderResolved() {
+	public CompletableFuture<?> relevantReplies() {
 		boolean mayBeHeld = this.verdict == Verdict.BUSY || this.verdict == Verdict.SPLIT;
 		return (mayBeHeld && confirmedHolder() == null) ? this.allReplied : Futures.done();
 	}

@@ -168,7 +168,7 @@ public final class Replies {
 	 * Return whether any master names a holder that ignores the queues.
 	 */
 	public boolean hasForeignHolder() {
-		return heldByForeignOwners() > 0;
+		return count((reply) -> reply instanceof Busy busy && busy.isForeign()) > 0;
 	}
 
 	/**

@@ -290,6 +290,18 @@ class WaitingBetweenRoundsTests {
 	}
 
 	@Test
+	void leavesNoTimerOfAnEarlierRoundBehind() {
+		Contender contender = this.masters.begin(KEYS);
+		this.masters.reply(new Recovering(Duration.ofMinutes(1), Duration.ZERO));
+		announceOnMajority(7);
+		timeUntilNextRound(contender);
+		this.masters.reply(HELD);
+		this.masters.stop(contender);
+		this.masters.run(NODE_TIMEOUT);
+		assertThat(this.masters.timers()).isZero();
+	}
+
+	@Test
 	void isForgottenAfterItHasStopped() {
 		this.masters.stop(refused());
 		assertThat(this.masters.announcements()).extracting("recipients", InstanceOfAssertFactories.MAP).isEmpty();
