@@ -70,12 +70,12 @@ public final class Contender {
 
 	private Timer.@Nullable Cancellable foreignReleases;
 
-	/** That of the last round, or of the next one while it waits in the limiter. */
+	/** Belongs to the last round, or to the next one while that waits in the limiter. */
 	private @Nullable Permit permit;
 
 	private @Nullable Round round;
 
-	/** That of the last round. */
+	/** Belongs to the last round. */
 	private RetryTrigger trigger;
 
 	private int rounds;
@@ -219,6 +219,7 @@ public final class Contender {
 			this.foreignReleases = this.announcements.subscribeToReleases(this.caller.keys(),
 					(master) -> this.trigger.markReady(master));
 		}
+		// a late reply must not reach the trigger of the next round
 		RetryTrigger trigger = this.trigger;
 		replies.masters(Granted.class::isInstance).forEach(trigger::markReady);
 		trigger.fireWithin(longest);

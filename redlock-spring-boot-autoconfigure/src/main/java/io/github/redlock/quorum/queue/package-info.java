@@ -44,9 +44,9 @@
  * since. Under load, it waits behind other rounds, which rank by the arrival of their
  * callers.
  * <li><b>Batch.</b> The winner passes the lock on to its successor, the next caller for
- * the same keys, with the next of the fencing tokens that its round has allocated. When
- * the tokens or the time are used up ({@link io.github.redlock.quorum.round.Grant}), the
- * lock is released, and the next caller asks with a new ticket.
+ * the same keys. Each receives one of the fencing tokens that the round has allocated.
+ * When the tokens or the time are used up ({@link io.github.redlock.quorum.round.Grant}),
+ * the lock is released, and the next caller asks with a new ticket.
  * </ol>
  * <h2>Races and crashes</h2>
  * <ol start="9">

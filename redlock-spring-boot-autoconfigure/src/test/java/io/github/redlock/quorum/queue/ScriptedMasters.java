@@ -101,9 +101,15 @@ final class ScriptedMasters implements Clocks, Timer {
 		return contender;
 	}
 
+	/**
+	 * Let the caller of a contender leave, after the tasks that are already waiting.
+	 */
 	void stop(Contender contender) {
-		this.callers.get(contender).done = true;
-		onLoop(contender::stop);
+		this.quorum.loop().execute(() -> {
+			this.callers.get(contender).done = true;
+			contender.stop();
+			contender.vacatePlace(null);
+		});
 	}
 
 	void onLoop(Runnable task) {
@@ -131,6 +137,17 @@ final class ScriptedMasters implements Clocks, Timer {
 
 	void publishRelease(int master) {
 		this.nodes.get(master).releaseSubscriptions.forEach((subscription) -> subscription.listener.run());
+	}
+
+	/**
+	 * Return by master how many releases it has received.
+	 */
+	List<Integer> releases() {
+		return this.nodes.stream().map((node) -> node.releases).toList();
+	}
+
+	void forgetReleases() {
+		this.nodes.forEach((node) -> node.releases = 0);
 	}
 
 	/**
@@ -211,6 +228,8 @@ final class ScriptedMasters implements Clocks, Timer {
 
 		private Runnable subscribed;
 
+		private int releases;
+
 		private LockNode proxy() {
 			return (LockNode) Proxy.newProxyInstance(LockNode.class.getClassLoader(), new Class<?>[] { LockNode.class },
 					this);
@@ -226,7 +245,10 @@ final class ScriptedMasters implements Clocks, Timer {
 					this.acquisitions.add(reply);
 					yield reply;
 				}
-				case "release" -> CompletableFuture.completedStage(true);
+				case "release" -> {
+					this.releases++;
+					yield CompletableFuture.completedStage(true);
+				}
 				case "subscribe" -> {
 					this.subscribed = (Runnable) arguments[1];
 					this.announced = (ObjIntConsumer<String>) arguments[2];

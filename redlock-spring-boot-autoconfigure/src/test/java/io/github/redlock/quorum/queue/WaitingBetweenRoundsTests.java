@@ -286,6 +286,7 @@ class WaitingBetweenRoundsTests {
 		this.masters.run(NODE_TIMEOUT);
 		announceOnMajority(1);
 		this.masters.stop(contender);
+		this.masters.run(NODE_TIMEOUT);
 		assertThat(this.masters.timers()).isZero();
 	}
 
@@ -299,6 +300,25 @@ class WaitingBetweenRoundsTests {
 		this.masters.stop(contender);
 		this.masters.run(NODE_TIMEOUT);
 		assertThat(this.masters.timers()).isZero();
+	}
+
+	@Test
+	void leavesTheLimiterWhenItStops() {
+		this.masters.exhaustLimiter();
+		this.masters.stop(this.masters.begin(KEYS));
+		assertThat(this.masters.quorum().limiter().waiting()).isOne();
+	}
+
+	@Test
+	void leavesTheQueuesEvenIfItsLastRoundWasNeverSent() {
+		Contender contender = refused();
+		this.masters.forgetReleases();
+		this.masters.onLoop(() -> {
+			announceOnMajority(0);
+			this.masters.stop(contender);
+		});
+		assertThat(contender.rounds()).isEqualTo(2);
+		assertThat(this.masters.releases()).containsOnly(1);
 	}
 
 	@Test
