@@ -26,6 +26,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 
+import io.github.redlock.quorum.master.AcquireReply;
+import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.NewMaster;
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.LockRequest;
@@ -36,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The only master of this JVM, in memory. All nodes share its locks. It never fails,
- * never loses data, and answers immediately.
+ * never loses data, and answers within microseconds.
  */
 final class InMemoryNode implements LockNode {
 
@@ -86,8 +88,25 @@ final class InMemoryNode implements LockNode {
 
 	@Override
 	public CompletionStage<TimedReply> acquire(LockRequest request, long proposal) {
-		return locked(
-				() -> new TimedReply(table.acquire(prefixed(request), proposal, this.instanceName), steadyMicros()));
+		return locked(() -> {
+			AcquireReply reply = table.acquire(prefixed(request), proposal, this.instanceName);
+			if (reply instanceof Granted) {
+				awaitTokens(reply.token(), request.tokens());
+			}
+			return new TimedReply(reply, steadyMicros());
+		});
+	}
+
+	/**
+	 * Spin until the clock has reached the last of the allocated tokens, for at most a
+	 * microsecond each. Rounds in memory are so fast that tokens would outrun the clock,
+	 * and the next JVM would issue smaller ones. Spanner calls this <i>commit wait</i>.
+	 */
+	private static void awaitTokens(long last, int allocated) {
+		long end = Math.min(last, steadyMicros() + allocated);
+		while (steadyMicros() < end) {
+			Thread.onSpinWait();
+		}
 	}
 
 	@Override

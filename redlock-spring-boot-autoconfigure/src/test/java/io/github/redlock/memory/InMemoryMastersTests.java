@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -29,9 +30,12 @@ import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.LockNode;
 import io.github.redlock.quorum.master.LockRequest;
+import io.github.redlock.quorum.master.TimedReply;
 import io.github.redlock.quorum.time.Clocks;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -63,6 +67,29 @@ class InMemoryMastersTests {
 			assertThat(get(node(masters).release(this.second, 0, false))).isFalse();
 			assertThat(get(node(masters).release(this.first, 0, false))).isTrue();
 			assertThat(acquire(masters, this.second, 1)).isEqualTo(new Granted(proposal + 2));
+		}
+	}
+
+	@Test
+	void issueNoTokenAheadOfTheirClockHoweverFastTheRoundsAre() {
+		LockRequest batch = this.first.withTokens(LockRequest.BATCH_SIZE);
+		try (InMemoryMasters masters = new InMemoryMasters("lock:", "test")) {
+			long time = get(node(masters).inspect(this.key)).time();
+			for (int round = 0; round < 10_000; round++) {
+				TimedReply granted = get(node(masters).acquire(batch, time));
+				node(masters).release(batch, 0, false);
+				time = granted.time();
+				assertThat(granted.reply().token()).isLessThanOrEqualTo(time);
+			}
+		}
+	}
+
+	@Test
+	@Timeout(value = 10, threadMode = ThreadMode.SEPARATE_THREAD)
+	void doNotWaitForAProposalThatIsFarAheadOfTheirClock() {
+		long tomorrow = Clocks.system().wallMicros() + TimeUnit.DAYS.toMicros(1);
+		try (InMemoryMasters masters = new InMemoryMasters("lock:", "test")) {
+			assertThat(acquire(masters, this.first, tomorrow)).isEqualTo(new Granted(tomorrow));
 		}
 	}
 
