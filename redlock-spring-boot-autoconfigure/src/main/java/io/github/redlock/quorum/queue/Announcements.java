@@ -26,9 +26,9 @@ import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.time.Timer;
 
 /**
- * Notifies the {@link RetryTrigger} of a key when a master announces that the key is
- * free. One subscription serves all keys of this process. Only keys with a foreign
- * holder, whose release bypasses the queue, need subscriptions of their own.
+ * Notifies the {@link Contender} for a key when a master announces that the key is free.
+ * One subscription serves all keys of this process. Only keys with a foreign holder,
+ * whose release bypasses the queue, need subscriptions of their own.
  */
 public final class Announcements {
 
@@ -43,18 +43,18 @@ public final class Announcements {
 	private final String process;
 
 	/** By key. One caller of this process asks for a key at a time. */
-	private final Map<String, RetryTrigger> recipients = new HashMap<>();
+	private final Map<String, Contender> recipients = new HashMap<>();
 
 	public Announcements(Quorum quorum, String process) {
 		this.quorum = quorum;
 		this.process = process;
 	}
 
-	void register(List<String> keys, RetryTrigger recipient) {
+	void register(List<String> keys, Contender recipient) {
 		keys.forEach((key) -> this.recipients.put(key, recipient));
 	}
 
-	void unregister(List<String> keys, RetryTrigger recipient) {
+	void unregister(List<String> keys, Contender recipient) {
 		keys.forEach((key) -> this.recipients.remove(key, recipient));
 	}
 
@@ -73,13 +73,14 @@ public final class Announcements {
 		this.recipients.values()
 			.stream()
 			.distinct()
-			.forEach((recipient) -> this.quorum.loop().executeForCaller(() -> recipient.markReady(master)));
+			.map(Contender::lastTrigger)
+			.forEach((trigger) -> this.quorum.loop().executeForCaller(() -> trigger.markReady(master)));
 	}
 
 	private void announced(Master master, String key, int ahead) {
-		RetryTrigger recipient = this.recipients.get(key);
+		Contender recipient = this.recipients.get(key);
 		if (recipient != null) {
-			recipient.announced(master, ahead);
+			recipient.lastTrigger().announced(master, ahead);
 		}
 	}
 

@@ -17,6 +17,7 @@
 package io.github.redlock.quorum.queue;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
 
 import io.github.redlock.quorum.master.AcquireReply.Granted;
@@ -41,9 +42,12 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * begin --> requestPermit --> beginRound --> roundDecided --> won: succeed
  *              ^    ^                             | lost
- *              |    +-- awaitTurn <-- refused -- RetryPolicy --> no time left: giveUp
+ *              |    +-- awaitTurn <-- refused -- RetryPolicy --> no more rounds: giveUp
  *              +------- back-off <--- masters fail --+
  * }</pre>
+ *
+ * Rounds continue during the wait time, and then for as long as {@link ExtraRounds}
+ * allows. The caller also gives up if no permit is granted in time.
  */
 public final class Contender {
 
@@ -76,7 +80,7 @@ public final class Contender {
 	private @Nullable Round round;
 
 	/** Belongs to the last round. */
-	private RetryTrigger trigger;
+	private @Nullable RetryTrigger trigger;
 
 	private int rounds;
 
@@ -87,7 +91,6 @@ public final class Contender {
 		this.tickets = tickets;
 		this.announcements = announcements;
 		this.policy = new RetryPolicy(quorum, random);
-		this.trigger = new RetryTrigger(quorum);
 	}
 
 	/**
@@ -106,7 +109,11 @@ public final class Contender {
 		}
 	}
 
-	// a poll ranks behind all waiting rounds, or old waiters would starve new callers
+	/**
+	 * Wait in the limiter, where rounds rank by the arrival of their callers. A
+	 * <i>poll</i>, which follows a refusal although no release was announced, ranks as a
+	 * new arrival. Otherwise, old waiters would starve new callers.
+	 */
 	private void requestPermit() {
 		LostRound lost = lastLostRound();
 		boolean poll = lost != null && lost.lastsUntilRelease();
@@ -114,8 +121,10 @@ public final class Contender {
 		Permit permit = this.quorum.limiter().request(poll ? this.quorum.clocks().nanoTime() : arrival);
 		this.permit = permit;
 		if (!permit.granted().isDone()) {
-			// it ceases to be a poll with an announcement, which may have arrived already
-			this.trigger.mayBeFree().thenRun(() -> permit.reorder(arrival));
+			if (poll) {
+				// the announcement may have arrived already
+				lastTrigger().mayBeFree().thenRun(() -> permit.reorder(arrival));
+			}
 			this.timer = this.quorum.loop().scheduleForCaller(step(this::permitTimedOut), stepTimeout());
 		}
 		permit.granted().thenRun(step(() -> beginRound(permit)));
@@ -140,13 +149,22 @@ public final class Contender {
 			return;
 		}
 		this.rounds++;
-		this.trigger.cancelTimers();
-		this.trigger = new RetryTrigger(this.quorum);
-		this.announcements.register(this.caller.keys(), this.trigger);
+		replaceTrigger();
 		Round next = newRound();
 		this.round = next;
 		next.overdue().thenAccept((lost) -> roundOverdue(permit, lost)).exceptionally(EventLoop::logFailure);
 		next.begin().thenAccept((verdict) -> this.caller.runOrFail(() -> roundDecided(permit, next, verdict)));
+	}
+
+	private void replaceTrigger() {
+		RetryTrigger former = this.trigger;
+		this.trigger = new RetryTrigger(this.quorum);
+		if (former != null) {
+			former.cancelTimers();
+		}
+		else {
+			this.announcements.register(this.caller.keys(), this);
+		}
 	}
 
 	private Round newRound() {
@@ -217,10 +235,10 @@ public final class Contender {
 		Replies replies = lost.replies();
 		if (replies.hasForeignHolder() && this.foreignReleases == null) {
 			this.foreignReleases = this.announcements.subscribeToReleases(this.caller.keys(),
-					(master) -> this.trigger.markReady(master));
+					(master) -> lastTrigger().markReady(master));
 		}
 		// a late reply must not reach the trigger of the next round
-		RetryTrigger trigger = this.trigger;
+		RetryTrigger trigger = lastTrigger();
 		replies.masters(Granted.class::isInstance).forEach(trigger::markReady);
 		trigger.fireWithin(longest);
 		// the estimate counts missing replies as free, so it awaits those that may matter
@@ -230,7 +248,7 @@ public final class Contender {
 
 	// in a later task, since a failure would change the local queues
 	private void askAgainSoon() {
-		this.quorum.loop().execute(() -> this.trigger.fire());
+		this.quorum.loop().execute(() -> lastTrigger().fire());
 	}
 
 	/**
@@ -265,8 +283,10 @@ public final class Contender {
 			this.permit.release(Verdict.ABANDONED);
 		}
 		this.timer.cancel();
-		this.trigger.cancelTimers();
-		this.announcements.unregister(this.caller.keys(), this.trigger);
+		if (this.trigger != null) {
+			this.trigger.cancelTimers();
+			this.announcements.unregister(this.caller.keys(), this);
+		}
 		if (this.foreignReleases != null) {
 			this.foreignReleases.cancel();
 		}
@@ -304,6 +324,10 @@ public final class Contender {
 
 	private @Nullable LostRound lastLostRound() {
 		return (this.round != null) ? this.round.lost() : null;
+	}
+
+	RetryTrigger lastTrigger() {
+		return Objects.requireNonNull(this.trigger);
 	}
 
 	public @Nullable Round lastRound() {

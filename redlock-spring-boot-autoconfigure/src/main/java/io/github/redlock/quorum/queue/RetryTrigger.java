@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <li>A {@linkplain #fireWithin timeout} elapses. Announcements can only shorten it.
  * <li>The lease or reservation that the round has found {@linkplain #fireAtExpiry
  * expires}.
+ * <li>A caller behind the contender times out, and
+ * {@linkplain SharedResult#recheckReservation needs a more recent result}.
  * </ul>
  * Each round has its own trigger, from before the masters are asked. So it ignores older
  * announcements, and misses none that overtake the replies.
