@@ -22,14 +22,11 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Random;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.ObjIntConsumer;
@@ -46,6 +43,7 @@ import io.github.redlock.quorum.round.RoundLimiter;
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Timer;
+import io.github.redlock.quorum.time.VirtualTime;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,8 +57,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	private static final QuorumSettings SETTINGS = new QuorumSettings(Duration.ofMillis(50), Duration.ofMillis(5),
 			Duration.ofMillis(100), LEASE);
 
-	private final NavigableSet<Task> tasks = new TreeSet<>(
-			Comparator.comparingLong(Task::at).thenComparingLong(Task::number));
+	private final VirtualTime time = new VirtualTime();
 
 	/** By master and process. */
 	private final Map<LockTable, Map<String, ObjIntConsumer<String>>> subscribers = new HashMap<>();
@@ -74,11 +71,6 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	private final List<RedLockListener> listeners = new ArrayList<>();
 
 	private final Map<QuorumLocks, Quorum> processes = new LinkedHashMap<>();
-
-	private long scheduled;
-
-	/** Later than zero microseconds, which stand for an unknown time. */
-	private long nanos = 1_000;
 
 	private Duration wallAhead = Duration.ZERO;
 
@@ -182,7 +174,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 
 	private LockTable table() {
 		Map<String, ObjIntConsumer<String>> subscribers = new HashMap<>();
-		LockTable table = new LockTable(() -> this.nanos / 1_000, (key, process, ahead) -> {
+		LockTable table = new LockTable(this.time::wallMicros, (key, process, ahead) -> {
 			ObjIntConsumer<String> subscriber = subscribers.get(process);
 			if (subscriber != null) {
 				schedule(() -> subscriber.accept(key, ahead), Duration.ofNanos(1));
@@ -401,7 +393,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	 * @return the time, negative if it is idle
 	 */
 	Duration backlog() {
-		return Duration.ofNanos(this.busyUntil - this.nanos);
+		return Duration.ofNanos(this.busyUntil - this.time.nanoTime());
 	}
 
 	/**
@@ -411,8 +403,8 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	List<Object> leftovers() {
 		List<Object> leftovers = new ArrayList<>(this.table.locks(""));
 		// each process polls and maintains its master regularly, and waits for answers
-		if (this.tasks.size() > 3 * this.processes.size()) {
-			leftovers.addAll(this.tasks);
+		if (this.time.pendingTasks() > 3 * this.processes.size()) {
+			leftovers.add(this.time.pendingTasks() + " scheduled tasks");
 		}
 		this.processes.keySet().forEach((process) -> {
 			leftovers.addAll(process.held());
@@ -426,40 +418,32 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	 * @param time the duration
 	 */
 	void run(Duration time) {
-		long end = this.nanos + time.toNanos();
-		while (!this.tasks.isEmpty() && this.tasks.first().at <= end) {
-			Task task = this.tasks.pollFirst();
-			this.nanos = Math.max(this.nanos, task.at);
-			task.code.run();
-		}
-		this.nanos = Math.max(this.nanos, end);
+		this.time.run(time);
 	}
 
 	Timer.Cancellable schedule(Runnable code, Duration delay) {
-		Task task = new Task(this.nanos + Math.max(0, delay.toNanos()), this.scheduled++, code);
-		this.tasks.add(task);
-		return () -> this.tasks.remove(task);
+		return this.time.schedule(code, delay);
 	}
 
 	@Override
 	public long nanoTime() {
 		this.reads++;
 		if (this.reads == this.pauseAtRead) {
-			this.nanos += this.pause.toNanos();
+			this.time.pause(this.pause);
 		}
-		return this.nanos;
+		return this.time.nanoTime();
 	}
 
 	@Override
 	public long wallMicros() {
-		return (this.nanos + this.wallAhead.toNanos()) / 1_000;
+		return (this.time.nanoTime() + this.wallAhead.toNanos()) / 1_000;
 	}
 
 	@Override
 	public Object invoke(Object proxy, Method method, @Nullable Object[] arguments) throws Throwable {
 		if (method.getName().equals("batch")) {
 			long latency = this.shortestLatency.toNanos() + this.random.nextLong(this.jitter.toNanos() + 1);
-			this.busyUntil = Math.max(this.busyUntil, this.nanos + latency);
+			this.busyUntil = Math.max(this.busyUntil, this.time.nanoTime() + latency);
 		}
 		if (this.losesNextAcquisition && method.getName().equals("acquire")) {
 			this.losesNextAcquisition = false;
@@ -469,12 +453,12 @@ final class PausedWorld implements InvocationHandler, Clocks {
 		if (this.timePerRequest.isZero() || !(result instanceof CompletionStage<?> answer)) {
 			return result;
 		}
-		this.busyUntil = Math.max(this.busyUntil, this.nanos) + this.timePerRequest.toNanos();
+		this.busyUntil = Math.max(this.busyUntil, this.time.nanoTime()) + this.timePerRequest.toNanos();
 		if (method.getParameterCount() > 0 && arguments[0] instanceof LockRequest request) {
 			this.busyUntil += request.keys().size() * this.timePerKey.toNanos();
 		}
 		CompletableFuture<Void> due = new CompletableFuture<>();
-		schedule(() -> due.complete(null), Duration.ofNanos(this.busyUntil - this.nanos));
+		schedule(() -> due.complete(null), Duration.ofNanos(this.busyUntil - this.time.nanoTime()));
 		return due.thenCompose((now) -> answer);
 	}
 
@@ -516,7 +500,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	}
 
 	private Object acquire(LockTable table, LockRequest request, long proposal) {
-		long time = this.nanos;
+		long time = this.time.nanoTime();
 		if (table == this.table) {
 			this.masterAhead = this.masterAhead.plus(this.stepPerReply);
 			time += this.masterAhead.toNanos();
@@ -541,10 +525,6 @@ final class PausedWorld implements InvocationHandler, Clocks {
 		this.subscribers.get(table).put((String) arguments[0], (ObjIntConsumer<String>) arguments[2]);
 		((Runnable) arguments[1]).run();
 		return table;
-	}
-
-	private record Task(long at, long number, Runnable code) {
-
 	}
 
 }

@@ -29,9 +29,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import io.github.redlock.quorum.master.RequestQueue.Priority;
-import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
-import io.github.redlock.quorum.time.Timer;
+import io.github.redlock.quorum.time.VirtualTime;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -41,30 +40,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Tests for {@link MasterChannel}.
  */
-class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChannel.Listener {
+class MasterChannelTests implements InvocationHandler, MasterChannel.Listener {
 
 	private static final Duration NODE_TIMEOUT = Duration.ofMillis(50);
 
 	private static final Duration LEASE = Duration.ofSeconds(10);
 
-	private final EventLoop loop = new EventLoop(Runnable::run, this, () -> 0);
+	private final VirtualTime time = new VirtualTime();
+
+	private final EventLoop loop = new EventLoop(Runnable::run, this.time, () -> 0);
 
 	private final MasterChannel channel = new MasterChannel(
 			(LockNode) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] { LockNode.class }, this),
-			NODE_TIMEOUT, this, this.loop, new CongestionControl(NODE_TIMEOUT), this);
+			NODE_TIMEOUT, this.time, this.loop, new CongestionControl(NODE_TIMEOUT), this);
 
 	/** The names of the requests in each message. */
 	private final List<List<String>> messages = new ArrayList<>();
 
 	private final List<CompletableFuture<String>> unanswered = new ArrayList<>();
 
-	private final List<Task> tasks = new ArrayList<>();
-
 	private final List<String> late = new ArrayList<>();
 
 	private final Map<String, PendingRequest> withdrawals = new HashMap<>();
-
-	private long millis;
 
 	private int missed;
 
@@ -121,7 +118,7 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 	@Test
 	void doesNotBlameTheMasterForAPauseOfThisProcess() {
 		CompletionStage<String> answer = send("a");
-		this.millis += 60_000;
+		this.time.pause(Duration.ofMinutes(1));
 		pass(1);
 		assertThat(answer.toCompletableFuture()).isNotDone();
 		answer();
@@ -132,14 +129,14 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 	@Test
 	void backlogBeginsWithTheTimeout() {
 		send("a");
-		this.millis += 60_000;
+		this.time.pause(Duration.ofMinutes(1));
 		pass(70);
 		assertThat(this.missed).isOne();
-		assertThat(this.channel.overdue().areTooOld(nanoTime())).isFalse();
+		assertThat(this.channel.overdue().areTooOld(this.time.nanoTime())).isFalse();
 		pass(10_100);
-		assertThat(this.channel.overdue().areTooOld(nanoTime())).isTrue();
-		this.channel.overdue().acknowledge(nanoTime());
-		assertThat(this.channel.overdue().areTooOld(nanoTime())).isFalse();
+		assertThat(this.channel.overdue().areTooOld(this.time.nanoTime())).isTrue();
+		this.channel.overdue().acknowledge(this.time.nanoTime());
+		assertThat(this.channel.overdue().areTooOld(this.time.nanoTime())).isFalse();
 	}
 
 	@Test
@@ -150,7 +147,7 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 		release(1);
 		sendFirst("renewal");
 		assertThat(this.messages).containsExactly(List.of("many keys"), List.of("renewal"));
-		this.loop.execute(() -> this.channel.overdue().acknowledge(nanoTime()));
+		this.loop.execute(() -> this.channel.overdue().acknowledge(this.time.nanoTime()));
 		pass(10);
 		assertThat(this.messages).hasSize(3).last().isEqualTo(List.of("release", "a"));
 	}
@@ -169,7 +166,7 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 		send("a");
 		send("b");
 		CompletionStage<String> outdated = send("c");
-		this.millis += LEASE.toMillis() + 1;
+		this.time.pause(LEASE.plusMillis(1));
 		answer();
 		assertThat(outdated.toCompletableFuture()).isCompletedExceptionally();
 		assertThat(this.messages).hasSize(2);
@@ -253,8 +250,7 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 	@Test
 	void messagesThatWereSentBeforeATimeoutDoNotHalveTheSizeAgain() {
 		send("first");
-		pass(50);
-		this.millis += 1;
+		pass(49);
 		send("just before the timeout");
 		pass(70);
 		assertThat(this.missed).isEqualTo(2);
@@ -403,13 +399,8 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 		this.unanswered.remove(0).complete("answer");
 	}
 
-	private void pass(int time) {
-		for (int i = 0; i < time; i++) {
-			this.millis++;
-			List<Task> due = this.tasks.stream().filter((task) -> task.at <= this.millis).toList();
-			this.tasks.removeAll(due);
-			due.forEach((task) -> task.code.run());
-		}
+	private void pass(int millis) {
+		this.time.run(Duration.ofMillis(millis));
 	}
 
 	@Override
@@ -435,27 +426,6 @@ class MasterChannelTests implements Clocks, Timer, InvocationHandler, MasterChan
 	@Override
 	public boolean isPresumedDead() {
 		return false;
-	}
-
-	@Override
-	public long nanoTime() {
-		return Duration.ofMillis(this.millis).toNanos();
-	}
-
-	@Override
-	public long wallMicros() {
-		return this.millis * 1000;
-	}
-
-	@Override
-	public Cancellable schedule(Runnable task, Duration delay) {
-		this.tasks.add(new Task(this.millis + delay.toMillis(), task));
-		return () -> {
-		};
-	}
-
-	private record Task(long at, Runnable code) {
-
 	}
 
 }

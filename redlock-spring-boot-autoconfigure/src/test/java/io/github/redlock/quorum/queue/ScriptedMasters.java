@@ -21,8 +21,6 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -46,22 +44,24 @@ import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.QuorumSettings;
 import io.github.redlock.quorum.round.RoundLimiter;
 import io.github.redlock.quorum.round.RoundLimiter.Permit;
-import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
-import io.github.redlock.quorum.time.Timer;
+import io.github.redlock.quorum.time.Timer.Cancellable;
+import io.github.redlock.quorum.time.VirtualTime;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Three masters in virtual time, whose replies and announcements a test chooses, and the
  * contenders that ask them.
  */
-final class ScriptedMasters implements Clocks, Timer {
+final class ScriptedMasters {
+
+	static final Duration WAIT_TIME = Duration.ofMinutes(1);
 
 	private static final Duration LONG = Duration.ofMinutes(1);
 
 	private final List<Node> nodes = Stream.generate(Node::new).limit(3).toList();
 
-	private final List<Task> tasks = new ArrayList<>();
+	private final VirtualTime time;
 
 	private final Map<Contender, PatientCaller> callers = new HashMap<>();
 
@@ -69,14 +69,30 @@ final class ScriptedMasters implements Clocks, Timer {
 
 	private final Announcements announcements;
 
-	private long nanos = 1_000;
+	private long tasks;
 
-	ScriptedMasters(Duration nodeTimeout) {
+	ScriptedMasters(Duration nodeTimeout, VirtualTime time) {
+		this.time = time;
 		QuorumSettings settings = new QuorumSettings(nodeTimeout, Duration.ofMillis(5), Duration.ofMillis(100), LONG);
-		this.quorum = Quorum.of(this.nodes.stream().map(Node::proxy).toList(), settings, this,
-				new EventLoop(Runnable::run, this, () -> 0), QuorumObserver.NONE);
+		this.quorum = Quorum.of(this.nodes.stream().map(Node::proxy).toList(), settings, time,
+				new EventLoop(Runnable::run, time, this::countTask), QuorumObserver.NONE);
 		this.announcements = new Announcements(this.quorum, "this");
 		this.announcements.subscribe();
+	}
+
+	// the loop reads its clock after each task
+	private long countTask() {
+		this.tasks++;
+		return 0;
+	}
+
+	/**
+	 * Return an upper bound for the number of tasks that an event causes.
+	 */
+	long countTasks(Runnable event) {
+		long before = this.tasks;
+		event.run();
+		return this.tasks - before;
 	}
 
 	Quorum quorum() {
@@ -89,7 +105,7 @@ final class ScriptedMasters implements Clocks, Timer {
 
 	Contender contender(List<String> keys) {
 		PatientCaller caller = new PatientCaller(keys);
-		Contender contender = new Contender(caller, this.quorum, new Tickets(this::wallMicros), this.announcements,
+		Contender contender = new Contender(caller, this.quorum, new Tickets(this.time::wallMicros), this.announcements,
 				new Random(1));
 		this.callers.put(contender, caller);
 		return contender;
@@ -112,6 +128,10 @@ final class ScriptedMasters implements Clocks, Timer {
 		});
 	}
 
+	boolean isWaiting(Contender contender) {
+		return !this.callers.get(contender).done;
+	}
+
 	void onLoop(Runnable task) {
 		CompletableFuture.runAsync(task, this.quorum.loop()).join();
 	}
@@ -124,7 +144,7 @@ final class ScriptedMasters implements Clocks, Timer {
 	}
 
 	void reply(int master, AcquireReply reply) {
-		this.nodes.get(master).acquisitions.remove().complete(new TimedReply(reply, wallMicros()));
+		this.nodes.get(master).acquisitions.remove().complete(new TimedReply(reply, this.time.wallMicros()));
 	}
 
 	void announce(int master, String key, int ahead) {
@@ -164,55 +184,13 @@ final class ScriptedMasters implements Clocks, Timer {
 	 * @return the permit of one whose round is running
 	 */
 	Permit exhaustLimiter() {
-		run(Duration.ofMillis(1));
+		this.time.run(Duration.ofMillis(1));
 		RoundLimiter limiter = this.quorum.limiter();
-		Permit first = limiter.request(this.nanos);
+		Permit first = limiter.request(this.time.nanoTime());
 		while (limiter.waiting() == 0) {
-			limiter.request(this.nanos);
+			limiter.request(this.time.nanoTime());
 		}
 		return first;
-	}
-
-	/**
-	 * Let time pass without running the timers.
-	 */
-	void pause(Duration time) {
-		this.nanos += time.toNanos();
-	}
-
-	void run(Duration time) {
-		long end = this.nanos + time.toNanos();
-		while (!this.tasks.isEmpty() && this.tasks.get(0).at <= end) {
-			Task task = this.tasks.remove(0);
-			this.nanos = Math.max(this.nanos, task.at);
-			task.code.run();
-		}
-		this.nanos = end;
-	}
-
-	int timers() {
-		return this.tasks.size();
-	}
-
-	@Override
-	public Cancellable schedule(Runnable code, Duration delay) {
-		Task task = new Task(this.nanos + delay.toNanos(), code);
-		this.tasks.add(task);
-		this.tasks.sort(Comparator.comparingLong(Task::at));
-		return () -> this.tasks.remove(task);
-	}
-
-	@Override
-	public long nanoTime() {
-		return this.nanos;
-	}
-
-	@Override
-	public long wallMicros() {
-		return this.nanos / 1_000;
-	}
-
-	private record Task(long at, Runnable code) {
 	}
 
 	private record Subscription(int keys, Runnable listener) {
@@ -273,7 +251,7 @@ final class ScriptedMasters implements Clocks, Timer {
 
 		private final List<String> keys;
 
-		private final long start = nanoTime();
+		private final long start = ScriptedMasters.this.time.nanoTime();
 
 		private boolean done;
 
@@ -293,7 +271,7 @@ final class ScriptedMasters implements Clocks, Timer {
 
 		@Override
 		public Duration timeLeft() {
-			return LONG;
+			return WAIT_TIME;
 		}
 
 		@Override

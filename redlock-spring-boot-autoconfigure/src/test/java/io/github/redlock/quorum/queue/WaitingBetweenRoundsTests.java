@@ -29,6 +29,7 @@ import io.github.redlock.quorum.master.AcquireReply.Reserved;
 import io.github.redlock.quorum.master.QueueState;
 import io.github.redlock.quorum.round.RoundLimiter.Permit;
 import io.github.redlock.quorum.round.Verdict;
+import io.github.redlock.quorum.time.VirtualTime;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,7 +53,9 @@ class WaitingBetweenRoundsTests {
 
 	private static final AcquireReply HELD_BY_REDISSON = held(true);
 
-	private final ScriptedMasters masters = new ScriptedMasters(NODE_TIMEOUT);
+	private final VirtualTime time = new VirtualTime();
+
+	private final ScriptedMasters masters = new ScriptedMasters(NODE_TIMEOUT, this.time);
 
 	@Test
 	void asksWhenAMajorityAnnouncesThatThisProcessIsNext() {
@@ -75,14 +78,15 @@ class WaitingBetweenRoundsTests {
 
 	@Test
 	void firstSplitVoteIsBriefHoweverLongTheNodeTimeoutIs() {
-		RetryPolicy policy = new RetryPolicy(new ScriptedMasters(Duration.ofSeconds(12)).quorum(), new Random(1));
+		ScriptedMasters distant = new ScriptedMasters(Duration.ofSeconds(12), this.time);
+		RetryPolicy policy = new RetryPolicy(distant.quorum(), new Random(1));
 		assertThat(policy.splitTimeout(Duration.ofMinutes(1))).isEqualTo(Duration.ofMillis(5));
 	}
 
 	@Test
 	void pollsASecondAfterTheLastRoundBegan() {
 		Contender contender = this.masters.begin(KEYS);
-		this.masters.run(Duration.ofMillis(30));
+		this.time.run(Duration.ofMillis(30));
 		this.masters.reply(HELD);
 		assertThat(timeUntilNextRound(contender)).isEqualTo(POLL_INTERVAL.minusMillis(30));
 	}
@@ -117,7 +121,7 @@ class WaitingBetweenRoundsTests {
 	@Test
 	void announcementsNeverPostponeThePoll() {
 		Contender contender = refused();
-		this.masters.run(POLL_INTERVAL.minus(NODE_TIMEOUT));
+		this.time.run(POLL_INTERVAL.minus(NODE_TIMEOUT));
 		announceOnMajority(1);
 		assertThat(timeUntilNextRound(contender)).isEqualTo(NODE_TIMEOUT);
 	}
@@ -150,7 +154,7 @@ class WaitingBetweenRoundsTests {
 	void singleAnnouncementMovesAPollAheadInTheLimiter(int ahead) {
 		Contender contender = refused();
 		Permit running = this.masters.exhaustLimiter();
-		this.masters.run(POLL_INTERVAL);
+		this.time.run(POLL_INTERVAL);
 		this.masters.announce(1, "a", ahead);
 		this.masters.onLoop(() -> running.release(Verdict.ABANDONED));
 		assertThat(contender.rounds()).isEqualTo(2);
@@ -160,7 +164,7 @@ class WaitingBetweenRoundsTests {
 	void pollWaitsInTheLimiterBehindCallersThatArrivedLater() {
 		Contender contender = refused();
 		Permit running = this.masters.exhaustLimiter();
-		this.masters.run(POLL_INTERVAL);
+		this.time.run(POLL_INTERVAL);
 		this.masters.onLoop(() -> running.release(Verdict.ABANDONED));
 		assertThat(contender.rounds()).isOne();
 	}
@@ -168,7 +172,7 @@ class WaitingBetweenRoundsTests {
 	@Test
 	void asksAtOnceEvenIfItsTimerIsLate() {
 		Contender contender = refused();
-		this.masters.pause(POLL_INTERVAL.multipliedBy(2));
+		this.time.pause(POLL_INTERVAL.multipliedBy(2));
 		announceOnMajority(0);
 		assertThat(contender.rounds()).isEqualTo(2);
 	}
@@ -177,7 +181,7 @@ class WaitingBetweenRoundsTests {
 	void beginsNoRoundWhileOneIsInProgress() {
 		Contender contender = this.masters.begin(KEYS);
 		announceOnMajority(0);
-		this.masters.run(NODE_TIMEOUT.dividedBy(2));
+		this.time.run(NODE_TIMEOUT.dividedBy(2));
 		assertThat(contender.rounds()).isOne();
 	}
 
@@ -239,12 +243,19 @@ class WaitingBetweenRoundsTests {
 	}
 
 	@Test
+	void restoredSubscriptionCostsNoTaskForEachKey() {
+		this.masters.begin(manyKeys());
+		this.masters.reply(HELD);
+		assertThat(this.masters.countTasks(() -> this.masters.confirmSubscription(0))).isBetween(1L, 20L);
+	}
+
+	@Test
 	void onlyReleasesOnAMajorityEndTheWaitForAForeignHolder() {
 		Contender contender = this.masters.begin(KEYS);
 		for (int round = 1; round <= 2; round++) {
 			this.masters.reply(HELD_BY_REDISSON);
 			this.masters.publishRelease(1);
-			this.masters.run(NODE_TIMEOUT.multipliedBy(2));
+			this.time.run(NODE_TIMEOUT.multipliedBy(2));
 			assertThat(contender.rounds()).isEqualTo(round);
 			this.masters.publishRelease(2);
 			assertThat(contender.rounds()).isEqualTo(round + 1);
@@ -276,18 +287,18 @@ class WaitingBetweenRoundsTests {
 		Contender contender = refused();
 		this.masters.stop(contender);
 		announceOnMajority(0);
-		this.masters.run(POLL_INTERVAL.multipliedBy(2));
+		this.time.run(POLL_INTERVAL.multipliedBy(2));
 		assertThat(contender.rounds()).isOne();
 	}
 
 	@Test
 	void leavesNoTimerBehind() {
 		Contender contender = refused();
-		this.masters.run(NODE_TIMEOUT);
+		this.time.run(NODE_TIMEOUT);
 		announceOnMajority(1);
 		this.masters.stop(contender);
-		this.masters.run(NODE_TIMEOUT);
-		assertThat(this.masters.timers()).isZero();
+		this.time.run(NODE_TIMEOUT);
+		assertThat(this.time.pendingTasks()).isZero();
 	}
 
 	@Test
@@ -298,8 +309,28 @@ class WaitingBetweenRoundsTests {
 		timeUntilNextRound(contender);
 		this.masters.reply(HELD);
 		this.masters.stop(contender);
-		this.masters.run(NODE_TIMEOUT);
-		assertThat(this.masters.timers()).isZero();
+		this.time.run(NODE_TIMEOUT);
+		assertThat(this.time.pendingTasks()).isZero();
+	}
+
+	@Test
+	void timeoutInTheLimiterDoesNotEndARoundThatHasBegun() {
+		Contender contender = this.masters.contender(KEYS);
+		Permit running = this.masters.exhaustLimiter();
+		this.masters.onLoop(() -> contender.begin(Duration.ZERO));
+		this.time.run(ScriptedMasters.WAIT_TIME.minusMillis(1));
+		this.masters.onLoop(() -> running.release(Verdict.ABANDONED));
+		this.time.run(Duration.ofMillis(2));
+		assertThat(contender.rounds()).isOne();
+		assertThat(this.masters.isWaiting(contender)).isTrue();
+	}
+
+	@Test
+	void givesUpIfNoPermitIsGrantedInTime() {
+		this.masters.exhaustLimiter();
+		Contender contender = this.masters.begin(KEYS);
+		this.time.run(ScriptedMasters.WAIT_TIME);
+		assertThat(this.masters.isWaiting(contender)).isFalse();
 	}
 
 	@Test
@@ -349,7 +380,7 @@ class WaitingBetweenRoundsTests {
 		int rounds = contender.rounds();
 		int millis = 0;
 		for (; contender.rounds() == rounds && millis < 5000; millis++) {
-			this.masters.run(Duration.ofMillis(1));
+			this.time.run(Duration.ofMillis(1));
 		}
 		return Duration.ofMillis(millis);
 	}
