@@ -416,7 +416,7 @@ final class Promises {
 		boolean misjudged = client.mayMisjudge(lease);
 		require(lease.isValid() && (misjudged || age < request.lease().toNanos()),
 				"a lease was returned without validity (S2)");
-		Duration longest = request.lease().plus(Habits.settings(client.distance()).nodeTimeout());
+		Duration longest = request.lease().plus(Habits.nodeTimeout(client.distance()));
 		require(this.longestLeases.getOrDefault(request.owner(), longest).compareTo(longest) <= 0,
 				"a lock was passed on that the masters may keep for longer than its lease");
 		for (String key : lease.keys()) {
