@@ -147,7 +147,13 @@ final class QueueTimeout {
 		return result.confirmedHolder() != null || !isWorthWaitingFor(predecessor);
 	}
 
-	// such a result is reported only if no predecessor is worth waiting for
+	// a predecessor that is still waiting would be notified of a release
+	private boolean hasOutdatedRefusal(Acquisition predecessor) {
+		LostRound result = predecessor.sharedResult().get();
+		return predecessor.isDoneWaiting() && result != null && result.verdict().isContended()
+				&& mayHaveMissedARelease(result);
+	}
+
 	private boolean mayHaveMissedARelease(LostRound result) {
 		return result.startNanos() - this.caller.startNanos() < 0;
 	}
@@ -164,7 +170,7 @@ final class QueueTimeout {
 	}
 
 	private void giveUpWithBestGuess() {
-		LostRound result = bestResult((predecessor) -> true);
+		LostRound result = bestResult((predecessor) -> !hasOutdatedRefusal(predecessor));
 		if (result != null) {
 			this.caller.giveUp(result);
 		}

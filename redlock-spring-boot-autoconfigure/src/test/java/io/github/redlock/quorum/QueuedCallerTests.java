@@ -255,6 +255,20 @@ class QueuedCallerTests {
 	}
 
 	@Test
+	void doesNotReportAFormerHolderWhileTheCallerAheadWaitsForAnotherKey() {
+		Lease former = acquireElsewhere("a").join();
+		acquireElsewhere("b");
+		this.world.slowDownMaster(Duration.ofMillis(5));
+		acquire("a", ONCE);
+		acquire("a b", PATIENT);
+		this.world.run(ROUND_TRIP);
+		former.closeAsync();
+		this.world.run(ROUND_TRIP);
+		assertThat(this.world.holder("a")).isNull();
+		assertThatFailure(acquire("a", ONCE)).withMessageContaining("requested by other callers");
+	}
+
+	@Test
 	void doesNotReportAHolderThatAFormerCallerFoundBeforeItArrived() {
 		Lease held = acquireElsewhere("a").join();
 		acquireElsewhere("b");
