@@ -26,13 +26,16 @@ import org.jspecify.annotations.Nullable;
  * several holders, {@code instance} and {@code since} are {@code null}, and
  * {@code remaining} is the longest time that any of them has left. Plain Redisson clients
  * count as one holder.
+ * <p>
+ * Both {@code since} and {@code token} are derived from the last token that the masters
+ * have stored for the key. They may be wrong if masters have lost or missed the lock.
  *
  * @param key the key, without the prefix of the property {@code redlock.key-prefix}
  * @param instance the name of the holder's instance, a description of a plain Redisson
  * client, or {@code null} if it is unknown
  * @param since when the lock was acquired, by the clocks of the masters, or {@code null}
  * if that is unknown, as for plain Redisson; threads of one instance may have passed it
- * on since then; if masters have lost the lock meanwhile, the time may be too late
+ * on since then
  * @param remaining the time until the lock expires unless it is renewed, or {@code null}
  * if it never expires
  * @param token the fencing token with which the holder's instance acquired the lock; each
