@@ -57,8 +57,8 @@ record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tick
 	}
 
 	/**
-	 * Return for how long callers of this process hold any of the keys. A closed lease
-	 * counts while its release is deferred.
+	 * Return for how much longer callers of this process hold any of the keys. A closed
+	 * lease counts while its release is deferred.
 	 * @return the time, or {@code null} if none holds any
 	 */
 	@Nullable Duration remainingOfLeaseOn(List<String> keys) {

@@ -68,7 +68,7 @@ final class LeaseKeeper {
 
 	private Timer.Cancellable nextRenewal = Timer.Cancellable.NONE;
 
-	/** The most recent renewal, until it is confirmed. No other schedules the next. */
+	/** The most recent renewal, until it is confirmed. Only it schedules the next. */
 	private @Nullable Renewal lastRenewal;
 
 	/** The requests of the last confirmed renewal, until all masters have answered. */
@@ -142,7 +142,7 @@ final class LeaseKeeper {
 
 	// as in a round, a retry would only add to the load of masters that are late
 	private void retry(Moment asked) {
-		// wait for at most half of the validity that was left at the request
+		// waits while more time remains than has elapsed: half of the former validity
 		Duration longest = this.retained ? interval() : Durations.min(interval(), this.lease.remaining());
 		Renewal last = this.lastRenewal;
 		boolean recent = asked.until(this.quorum.clocks().now()).compareTo(longest) < 0;

@@ -74,21 +74,28 @@
  * counted from before the masters were asked.
  * <dt>fencing token
  * <dd>A number that grows with each lease on a key: the time in microseconds, or more if
- * a master has stored a larger one. A round allocates one for each lease of a batch. The
- * masters store the last one, and the largest of these is written back unless a majority
- * has it.
+ * a master has stored a larger one. A round allocates one for each lease of a batch. Each
+ * master stores the last one. Unless a majority has stored the largest of these values,
+ * the round writes it back.
  * <dt>owner
  * <dd>The identity that a master stores with a lock. Each round has a new one, which
  * begins with the identity of the process.
  * <dt>tombstone
  * <dd>A mark that a release leaves on a master for requests that may still arrive. The
  * master refuses them ({@code AcquireReply.AlreadyReleased}).
+ * <dt>limiter
+ * <dd>Limits how many rounds this process runs at once.
+ * <dt>checkup
+ * <dd>A request to all masters twice a second, which shows their clocks and their state.
+ * <dt>suspension of the machine
+ * <dd>A time in which the monotonic clock of this process stands still.
  * <dt>suspended master
  * <dd>One that has not answered several requests in a row, or has fallen far behind. It
  * takes no part in rounds or renewals until it has caught up.
  * <dt>overdue round
  * <dd>One that has no majority of votes without the masters that have timed out. It waits
- * for their late replies, for at most a third of the validity.
+ * for their late replies, until the wait time ends, and for at most a third of the
+ * validity.
  * <dt>foreign holder
  * <dd>A client that holds a lock without queueing on the masters, such as Redisson.
  * <dt>ticket
@@ -113,9 +120,9 @@
  * <li>How a lock is restored on a master that lacks it: {@code LeaseKeeper.repair}.
  * <li>How many callers of one process may pass on a lock, and for how long:
  * {@code LockRequest.BATCH_SIZE}, and the constants in {@code Grant}.
- * <li>How long a free lock is reserved for the first process in the queue: twice its own
- * node timeout, which {@code AcquisitionContext.of} encodes in its name.
- * {@code ExtraRounds} outlasts that.
+ * <li>How long a free lock is reserved for the first process in the queue: twice the node
+ * timeout of that process. Its name contains this time ({@code AcquisitionContext.of}).
+ * {@code ExtraRounds} continues for longer.
  * <li>When a silent process is removed from a queue, and how many are notified of a
  * release: the scripts {@code locks.lua} and {@code break.lua}, and their counterparts
  * {@code memory.ProcessQueue} and {@code memory.LockTable}. {@code RedissonLockNode}

@@ -102,10 +102,10 @@ final class RedissonLockNode implements LockNode {
 	private final MigrationWatch migrations;
 
 	/**
-	 * Collects the operations while {@link #batch} runs on the event loop. Other threads
-	 * may call this node meanwhile, and send theirs alone.
+	 * Collects the operations while {@link #sendTogether} runs on the event loop. Other
+	 * threads may call this node meanwhile, and send theirs alone.
 	 */
-	private volatile @Nullable ScriptCall openBatch;
+	private volatile @Nullable ScriptCall openCall;
 
 	RedissonLockNode(MasterConnection connection, RedissonSettings settings) {
 		this.connection = connection;
@@ -143,14 +143,14 @@ final class RedissonLockNode implements LockNode {
 	}
 
 	@Override
-	public void batch(Runnable operations) {
+	public void sendTogether(Runnable operations) {
 		ScriptCall call = new ScriptCall();
-		this.openBatch = call;
+		this.openCall = call;
 		try {
 			operations.run();
 		}
 		finally {
-			this.openBatch = null;
+			this.openCall = null;
 		}
 		if (call.size() > 0) {
 			send(call);
@@ -309,7 +309,7 @@ final class RedissonLockNode implements LockNode {
 	}
 
 	private <R> CompletionStage<R> execute(LockOperation<R> operation) {
-		ScriptCall call = batchOfCurrentThread();
+		ScriptCall call = openCallOfCurrentThread();
 		if (call != null) {
 			return call.add(operation);
 		}
@@ -320,8 +320,8 @@ final class RedissonLockNode implements LockNode {
 	}
 
 	// a thread-local variable would be slower
-	private @Nullable ScriptCall batchOfCurrentThread() {
-		ScriptCall call = this.openBatch;
+	private @Nullable ScriptCall openCallOfCurrentThread() {
+		ScriptCall call = this.openCall;
 		return (call != null && call.isComposedByCurrentThread()) ? call : null;
 	}
 
@@ -411,7 +411,7 @@ final class RedissonLockNode implements LockNode {
 				(sender) -> script.<R>evaluate(sender, scriptKeys, List.of(arguments))
 					.thenCompose((reply) -> inOrder(sender, reply)))
 			.exceptionallyCompose((failure) -> CompletableFuture.failedStage(handleFailure(failure)));
-		ScriptCall call = batchOfCurrentThread();
+		ScriptCall call = openCallOfCurrentThread();
 		return (call != null) ? call.thenSend(command) : command.get();
 	}
 

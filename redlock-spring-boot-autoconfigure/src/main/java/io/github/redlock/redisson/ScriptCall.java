@@ -26,7 +26,7 @@ import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of {@link LockScript#LOCKS}, which executes a batch of operations.
+ * One call of {@link LockScript#LOCKS}, which executes several operations.
  */
 final class ScriptCall {
 

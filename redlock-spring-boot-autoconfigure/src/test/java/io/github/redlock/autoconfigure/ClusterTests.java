@@ -269,7 +269,7 @@ class ClusterTests {
 				redLock.lock("votes").waitFor(LONG).acquire().close();
 				LockRequest request = new LockRequest(List.of("stepped" + i), "owner", QUARANTINE, 0, 1);
 				CompletableFuture<AcquireReply> beforeQuarantine = new CompletableFuture<>();
-				master.batch(() -> {
+				master.sendTogether(() -> {
 					master.acquire(request, 1).thenAccept((timed) -> beforeQuarantine.complete(timed.reply()));
 					master.quarantine(Duration.ofSeconds(1)).thenRun(() -> beforeQuarantine.cancel(false));
 				});

@@ -137,7 +137,7 @@ class RoundTripTests {
 
 	private static Map<String, CompletableFuture<AcquireReply>> acquireTogether(LockNode node, String... keys) {
 		Map<String, CompletableFuture<AcquireReply>> replies = new LinkedHashMap<>();
-		node.batch(() -> {
+		node.sendTogether(() -> {
 			for (String key : keys) {
 				LockRequest request = new LockRequest(List.of(key), "owner", SECOND);
 				replies.put(key, node.acquire(request, 1).thenApply(TimedReply::reply).toCompletableFuture());

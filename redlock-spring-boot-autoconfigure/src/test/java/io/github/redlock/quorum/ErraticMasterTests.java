@@ -143,7 +143,7 @@ class ErraticMasterTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 1, 80 })
-	void masterWhoseClockJumpsWithEveryReplyCausesNoFloodOfPolls(int latencyMillis) {
+	void masterWhoseClockJumpsWithEveryReplyCausesNoFloodOfCheckups(int latencyMillis) {
 		beginToJump(latencyMillis);
 		this.world.run(Duration.ofSeconds(2));
 		int before = this.world.inspections();

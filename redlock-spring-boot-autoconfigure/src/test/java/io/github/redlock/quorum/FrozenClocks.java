@@ -26,7 +26,7 @@ import io.github.redlock.quorum.round.QuorumSettings;
 
 /**
  * Tracks by when a process must know for how long both of its clocks have stopped. Only
- * the masters can show that: a majority has to answer one poll in time, with correct
+ * the masters can show that: a majority has to answer one checkup in time, with correct
  * clocks that the process knew before.
  */
 final class FrozenClocks {
@@ -35,20 +35,20 @@ final class FrozenClocks {
 
 	private static final long NOT_YET = Long.MAX_VALUE / 2;
 
-	/** A poll waits for all masters, and for the messages ahead of it. */
-	private static final long POLL_TIME = 5 * Simulation.SETTINGS.nodeTimeout().toNanos();
+	/** A checkup waits for all masters, and for the messages ahead of it. */
+	private static final long CHECKUP_TIME = 5 * Simulation.SETTINGS.nodeTimeout().toNanos();
 
 	private final List<SimulatedNode> nodes;
 
-	/** The masters that have replied, by the true time at which they were polled. */
-	private final Map<Long, Set<SimulatedNode>> polls = new HashMap<>();
+	/** The masters that have replied, by the true time at which they were asked. */
+	private final Map<Long, Set<SimulatedNode>> checkups = new HashMap<>();
 
 	private List<SimulatedNode> knownBefore = List.of();
 
 	/** The monotonic clock when both clocks last stopped. */
 	private long frozenAt = Long.MIN_VALUE;
 
-	/** The true time from which polls count. */
+	/** The true time from which checkups count. */
 	private long resumedAt;
 
 	private long shownAt = LONG_AGO;
@@ -65,38 +65,38 @@ final class FrozenClocks {
 	void freeze(long monotonic, long end) {
 		this.frozenAt = monotonic;
 		this.knownBefore = this.nodes.stream().filter(SimulatedNode::hasReplied).toList();
-		awaitPollAfter(end);
+		awaitCheckupAfter(end);
 	}
 
 	/**
-	 * Record any other pause. It interrupts a poll that is in progress.
+	 * Record any other pause. It interrupts a checkup that is in progress.
 	 * @param start the true time at which it begins
 	 * @param end the true time at which it ends
 	 */
 	void pause(long start, long end) {
 		if (start <= this.shownAt) {
-			awaitPollAfter(end);
+			awaitCheckupAfter(end);
 		}
 	}
 
-	private void awaitPollAfter(long time) {
+	private void awaitCheckupAfter(long time) {
 		this.resumedAt = time;
 		this.shownAt = NOT_YET;
-		this.polls.clear();
+		this.checkups.clear();
 	}
 
 	/**
-	 * Record that a master with a correct clock has answered a poll in time.
+	 * Record that a master with a correct clock has answered a checkup in time.
 	 * @param node the connection to the master
-	 * @param sent the true time of the poll
+	 * @param sent the true time of the checkup
 	 * @param now the true time of the reply
 	 */
 	void replied(SimulatedNode node, long sent, long now) {
 		if (this.shownAt == NOT_YET && sent >= this.resumedAt && this.knownBefore.contains(node)) {
-			Set<SimulatedNode> replied = this.polls.computeIfAbsent(sent, (absent) -> new HashSet<>());
+			Set<SimulatedNode> replied = this.checkups.computeIfAbsent(sent, (absent) -> new HashSet<>());
 			replied.add(node);
 			if (replied.size() >= QuorumSettings.majorityOf(this.nodes.size())) {
-				this.shownAt = now + POLL_TIME;
+				this.shownAt = now + CHECKUP_TIME;
 			}
 		}
 	}

@@ -156,7 +156,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 		QuorumLocks process = new QuorumLocks(quorum, masters.get(0).instanceName(), new Random(seed), Runnable::run,
 				this.listeners, QuorumObserver.NONE);
 		this.processes.put(process, quorum);
-		// an application waits for the first poll, which shows the time of the masters
+		// an application waits for the first checkup, which shows the time of the masters
 		run(Duration.ZERO);
 		return process;
 	}
@@ -402,7 +402,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	 */
 	List<Object> leftovers() {
 		List<Object> leftovers = new ArrayList<>(this.table.locks(""));
-		// each process polls and maintains its master regularly, and waits for answers
+		// each process checks and maintains its master regularly, and waits for answers
 		if (this.time.pendingTasks() > 3 * this.processes.size()) {
 			leftovers.add(this.time.pendingTasks() + " scheduled tasks");
 		}
@@ -441,7 +441,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 
 	@Override
 	public Object invoke(Object proxy, Method method, @Nullable Object[] arguments) throws Throwable {
-		if (method.getName().equals("batch")) {
+		if (method.getName().equals("sendTogether")) {
 			long latency = this.shortestLatency.toNanos() + this.random.nextLong(this.jitter.toNanos() + 1);
 			this.busyUntil = Math.max(this.busyUntil, this.time.nanoTime() + latency);
 		}

@@ -57,7 +57,7 @@ final class Promises {
 	private static final int MAX_OVERTAKINGS = 2;
 
 	/** As many as while the masters of a new installation wait for their admission. */
-	private static final int MAX_POLLS_PER_SECOND = 20;
+	private static final int MAX_CHECKUPS_PER_SECOND = 20;
 
 	/** Longer than the slowest messages, and than the probes of a suspended master. */
 	private static final long CLEAN_UP_TIME = 4_000 * MILLIS;
@@ -249,7 +249,7 @@ final class Promises {
 
 	/**
 	 * Require that the processes have excluded a master whose clock jumps with every
-	 * command, and that they do not poll any master incessantly.
+	 * command, and that they do not check any master incessantly.
 	 * @param master the master, long after the last fault
 	 * @param processes the number of processes
 	 */
@@ -257,8 +257,9 @@ final class Promises {
 		// a step can end the quarantine of a new master, until a process reports it
 		require(!master.isClockAlwaysSet() || master.memberFor() < 1000 * MILLIS,
 				"a master with an erratic clock still votes (S1)");
-		long polls = master.inspections() * 1000 * MILLIS / this.world.now() / processes;
-		require(polls <= MAX_POLLS_PER_SECOND, "each process has polled a master " + polls + " times a second (L5)");
+		long checkups = master.inspections() * 1000 * MILLIS / this.world.now() / processes;
+		require(checkups <= MAX_CHECKUPS_PER_SECOND,
+				"each process has checked a master " + checkups + " times a second (L5)");
 	}
 
 	private void checkExclusion(String key) {

@@ -186,7 +186,7 @@ class ServerClockTests {
 	}
 
 	@Test
-	void masterWhoseClockKeepsJumpingIsExcludedWithoutAFloodOfPolls() {
+	void masterWhoseClockKeepsJumpingIsExcludedWithoutAFloodOfCheckups() {
 		ScheduledExecutorService jumps = Executors.newSingleThreadScheduledExecutor();
 		try (RedisMasters masters = start(3);
 				Instance one = instance(masters, "redlock.max-lease=1s");

@@ -67,9 +67,9 @@ public interface LockNode {
 
 	/**
 	 * Run code that calls several operations. The implementation may send them in one
-	 * batch, which costs the master less. The default sends each of them separately.
+	 * message, which costs the master less. The default sends each of them separately.
 	 */
-	default void batch(Runnable operations) {
+	default void sendTogether(Runnable operations) {
 		operations.run();
 	}
 

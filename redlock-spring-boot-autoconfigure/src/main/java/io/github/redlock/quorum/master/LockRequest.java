@@ -38,8 +38,8 @@ public record LockRequest(List<String> keys, String owner, Duration lease, long 
 
 	/**
 	 * How many callers of one process may hold a lock in a row. Each round allocates a
-	 * fencing token for each of them. Tokens count microseconds, so they would outrun the
-	 * clock if a round took fewer of these.
+	 * fencing token for each of them. Each token stands for a microsecond. They would
+	 * outrun the clock if a key were acquired more often than every 24 microseconds.
 	 */
 	public static final int BATCH_SIZE = 24;
 

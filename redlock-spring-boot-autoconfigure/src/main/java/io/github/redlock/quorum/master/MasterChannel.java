@@ -170,7 +170,7 @@ final class MasterChannel {
 			Message message = nextMessage(now);
 			this.unanswered.add(message);
 			scheduleCheck();
-			this.node.batch(() -> message.requests.forEach((request) -> request.send(message)));
+			this.node.sendTogether(() -> message.requests.forEach((request) -> request.send(message)));
 		}
 		scheduleCheck();
 	}

@@ -43,7 +43,7 @@ final class PendingReleases {
 	private static final int MAX_KEYS = 100_000;
 
 	/** Limits how long the retries delay other requests. */
-	private static final int BATCH_SIZE = 64;
+	private static final int MAX_CONCURRENT_RETRIES = 64;
 
 	private final LockNode node;
 
@@ -63,7 +63,7 @@ final class PendingReleases {
 	/** The number of keys in all releases. */
 	private int keys;
 
-	/** Whether a retry of the last batch has failed. */
+	/** Whether a retry of the last group has failed. */
 	private boolean failed;
 
 	PendingReleases(LockNode node, MasterChannel channel, Clocks clocks) {
@@ -89,17 +89,17 @@ final class PendingReleases {
 	}
 
 	/**
-	 * Retry the releases in batches, until one fails. The next call then begins with a
+	 * Retry the releases in groups, until one fails. The next call then begins with a
 	 * single release.
 	 */
 	void retry() {
 		if (this.inFlight.isEmpty() && !this.releases.isEmpty()) {
-			List<Release> batch = this.releases.values()
+			List<Release> group = this.releases.values()
 				.stream()
 				.takeWhile(this::isLost)
-				.limit(this.failed ? 1 : BATCH_SIZE)
+				.limit(this.failed ? 1 : MAX_CONCURRENT_RETRIES)
 				.toList();
-			batch.forEach(this::send);
+			group.forEach(this::send);
 		}
 	}
 

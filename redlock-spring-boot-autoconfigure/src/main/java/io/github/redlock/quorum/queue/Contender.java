@@ -94,7 +94,7 @@ public final class Contender {
 	}
 
 	/**
-	 * Request the first round after a pause, or at the end of the wait time.
+	 * Request the first round after a pause, which lasts no longer than the wait time.
 	 */
 	public void begin(Duration pause) {
 		requestPermitAfter(Durations.min(pause, this.caller.timeLeft()));
@@ -143,7 +143,7 @@ public final class Contender {
 
 	private void beginRound(Permit permit) {
 		this.timer.cancel();
-		// the task that fails it may be waiting behind those of thousands of callers
+		// the task that handles a cancellation may wait behind thousands of others
 		if (this.caller.isCancelled()) {
 			permit.release(Verdict.ABANDONED);
 			return;
@@ -295,7 +295,8 @@ public final class Contender {
 
 	/**
 	 * Leave the queues of the masters, or pass the place in them on. If the last round
-	 * has given it up, the old ticket would overtake the processes that are still queued.
+	 * has left the queues, the ticket is not passed on: it would overtake the waiting
+	 * processes.
 	 * @param successor that of the next caller for the same keys, or {@code null}
 	 */
 	public void vacatePlace(@Nullable Contender successor) {

@@ -40,9 +40,8 @@
  * <li><b>Ready master.</b> It has announced that this process is next, or has granted the
  * last round. The process asks as soon as a majority is ready. A restored subscription
  * counts, too, since an announcement may have been missed.
- * <li><b>Poll.</b> A round that follows a refusal by a holder, with no announcement
- * since. Under load, it waits behind other rounds, which rank by the arrival of their
- * callers.
+ * <li><b>Poll.</b> A retry without an announcement, although the lock is probably still
+ * taken. In the limiter, it ranks as a new arrival.
  * <li><b>Batch.</b> The winner passes the lock on to its successor, the next caller for
  * the same keys. Each receives one of the fencing tokens that the round has allocated.
  * When the tokens or the time are used up ({@link io.github.redlock.quorum.round.Grant}),
@@ -51,7 +50,7 @@
  * <h2>Races and crashes</h2>
  * <ol start="9">
  * <li><b>Reservation.</b> A master refuses a free lock to all but the first process, and
- * summons that one with another announcement.
+ * <i>summons</i> that one: it announces the free lock again.
  * <li><b>Eviction.</b> If the reservation expires, the first process is removed from the
  * queue until it asks again. Several may have crashed, so the master then summons up to
  * 32 that are ahead of the asking process.
@@ -62,15 +61,15 @@
  * </ol>
  * <h2>Callers that give up</h2>
  * <ol start="12">
- * <li><b>Extra rounds.</b> After its wait time, a caller continues briefly unless a
- * majority names the same holder, or too few masters answer. Otherwise, all contenders
+ * <li><b>Extra rounds.</b> After its wait time, the first caller continues briefly unless
+ * a majority names the same holder, or too few masters answer. Otherwise, all contenders
  * could fail on a free lock ({@code ExtraRounds}).
  * <li><b>Shared result.</b> A caller that times out behind others reports their last lost
  * round. If there is none yet, or only a reservation, or they are about to leave, it
  * waits briefly ({@code QueueTimeout}).
  * <li><b>Leaving.</b> A caller that gives up removes its process from the queues, unless
- * a successor inherits the ticket. One for several keys must have arrived before the
- * ticket was taken.
+ * a successor inherits the ticket. With several keys, it does so only if it has arrived
+ * before the ticket was taken.
  * </ol>
  * <h2>Other contenders</h2>
  * <ol start="15">

@@ -31,13 +31,13 @@ import io.github.redlock.quorum.time.Moment;
 /**
  * Finds out whose clock was set. If the machine of this process was suspended, its
  * monotonic clock stood still, and all wall clocks seem to have made the same step. Each
- * poll that a majority has answered raises two questions:
+ * checkup that a majority has answered raises two questions:
  * <ol>
  * <li>How long was the suspension? It is the shift that most clocks have in common,
  * usually zero. Leases age by its upper bound at once, which is safe even if those clocks
  * were set instead.
  * <li>Which masters show another shift? They are put into quarantine. A wrong verdict
- * costs a vote, so this waits for a poll that no suspension has interrupted. Unless a
+ * costs a vote, so this waits for a checkup that no suspension has interrupted. Unless a
  * majority proves the suspension, it also waits for all masters that may still reply. If
  * the doubt remains, leases age by the longest possible suspension.
  * </ol>
@@ -59,7 +59,7 @@ final class ClockComparison {
 
 	/**
 	 * Read the local clock before the masters are asked, so that an earlier suspension
-	 * does not seem to have interrupted this poll.
+	 * does not seem to have interrupted this checkup.
 	 * @return when the masters are asked
 	 */
 	Moment begin() {
@@ -99,7 +99,8 @@ final class ClockComparison {
 		}
 	}
 
-	// if a clock has stepped during this poll, some replies may predate the suspension;
+	// if a clock has stepped during this checkup, some replies may predate the
+	// suspension;
 	// MasterWatch polls again after each step
 	private boolean isSuspensionPossibleSince(Moment asked) {
 		return this.local.hasSteppedSince(asked.nanos()) || this.quorum.masters()
@@ -126,7 +127,7 @@ final class ClockComparison {
 		return clocks.stream().map((clock) -> clock.shift().max()).sorted().toList().get(this.quorum.majority() - 1);
 	}
 
-	// each poll shows the suspension again until the clocks are accepted
+	// each checkup shows the suspension again until the clocks are accepted
 	private void ageLeases(long suspensionMicros) {
 		if (suspensionMicros > this.aged) {
 			this.quorum.clocks().addMasterGain(suspensionMicros - this.aged);

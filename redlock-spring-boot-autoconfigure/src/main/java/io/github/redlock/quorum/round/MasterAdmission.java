@@ -33,7 +33,7 @@ import io.github.redlock.quorum.time.Durations;
 /**
  * Decides whether masters without data belong to a new installation or have lost their
  * leases. A master cannot know this itself, so the replies of all masters to the same
- * poll by {@link MasterWatch} decide:
+ * checkup by {@link MasterWatch} decide:
  * <ul>
  * <li>This process has seen data on any master. The leases of the new ones may be lost,
  * so they may vote only after all of them have expired.
@@ -116,8 +116,8 @@ final class MasterAdmission {
 		return anyHidden;
 	}
 
-	// a master that had data when they were asked may have lost it after another was
-	// admitted
+	// Each master must have been empty since before this checkup. Otherwise, it may have
+	// lost its data after another one was admitted.
 	private static void admit(Quorum quorum, Map<VotingRight, NewMaster> newMasters, Duration minAge) {
 		boolean settled = newMasters.entrySet()
 			.stream()
@@ -128,7 +128,7 @@ final class MasterAdmission {
 		}
 	}
 
-	// retries sooner than the next poll would: the master grants nothing before
+	// retries sooner than the next checkup would: the master grants nothing before
 	private static void admit(Quorum quorum, VotingRight right, NewMaster reply, Duration pause) {
 		right.admit(reply, (admitted) -> {
 			if (admitted == Answer.NONE && pause.compareTo(SETTLING) < 0) {

@@ -24,7 +24,7 @@ import io.github.redlock.quorum.time.Moment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks all masters for their state twice a second, even if no locks are requested. The
+ * Runs a checkup of all masters twice a second, even if no locks are requested. The
  * replies show {@link MasterAdmission} which masters are new, and {@link ClockComparison}
  * whose wall clock was set. Also drives {@link Master#maintain()}.
  */
@@ -42,7 +42,7 @@ public final class MasterWatch {
 
 	private final ClockComparison comparison;
 
-	private boolean pollScheduled;
+	private boolean checkupScheduled;
 
 	private final CompletableFuture<@Nullable Void> votersKnown = new CompletableFuture<>();
 
@@ -59,8 +59,9 @@ public final class MasterWatch {
 	 * Begin to ask the masters periodically.
 	 */
 	public void begin() {
-		this.quorum.masters().forEach((master) -> master.votingRight().setOnClockStep(() -> pollAfter(Duration.ZERO)));
-		repeat(this::poll, Duration.ZERO, INTERVAL);
+		this.quorum.masters()
+			.forEach((master) -> master.votingRight().setOnClockStep(() -> checkupAfter(Duration.ZERO)));
+		repeat(this::runCheckup, Duration.ZERO, INTERVAL);
 		repeat(() -> this.quorum.masters().forEach(Master::maintain), MAINTENANCE_INTERVAL, MAINTENANCE_INTERVAL);
 	}
 
@@ -77,13 +78,13 @@ public final class MasterWatch {
 		}, delay);
 	}
 
-	private void pollAfter(Duration delay) {
-		if (!this.closed && !this.pollScheduled) {
+	private void checkupAfter(Duration delay) {
+		if (!this.closed && !this.checkupScheduled) {
 			this.quorum.loop().schedule(() -> {
-				this.pollScheduled = false;
-				poll();
+				this.checkupScheduled = false;
+				runCheckup();
 			}, delay);
-			this.pollScheduled = true;
+			this.checkupScheduled = true;
 		}
 	}
 
@@ -96,20 +97,20 @@ public final class MasterWatch {
 	public CompletableFuture<@Nullable Void> whenAdmitted(boolean neverUsed) {
 		if (neverUsed) {
 			this.settling = Duration.ZERO;
-			pollAfter(Duration.ZERO);
+			checkupAfter(Duration.ZERO);
 		}
 		return this.votersKnown;
 	}
 
 	// late replies are assessed, too: a master may always be slower than the node timeout
-	private void poll() {
+	private void runCheckup() {
 		Moment start = this.comparison.begin();
 		this.quorum.askAll((master, callback) -> master.inspect(ANY_KEY, callback), (replies) -> {
 			if (MasterAdmission.settle(this.quorum, replies, start.until(this.quorum.clocks().now()), this.settling)) {
 				this.votersKnown.complete(null);
 			}
 			else {
-				pollAfter(ADMISSION_INTERVAL);
+				checkupAfter(ADMISSION_INTERVAL);
 			}
 			this.comparison.compare(replies, start);
 		});

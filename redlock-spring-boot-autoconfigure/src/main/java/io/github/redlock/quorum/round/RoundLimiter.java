@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits the concurrent rounds of this process, so that the masters answer each of them
  * soon, however many callers there are. As with a semaphore, each round needs a
- * {@link Permit}. Further rounds wait in the order of their times.
+ * {@link Permit}. Further rounds wait, ordered by the time that they pass to
+ * {@link #request}.
  * <p>
  * The limit follows the speed of the masters, by additive increase and multiplicative
  * decrease. While rounds wait, it grows with each one that the masters decide within two

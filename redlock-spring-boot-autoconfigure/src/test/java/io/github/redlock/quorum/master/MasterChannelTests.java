@@ -313,7 +313,7 @@ class MasterChannelTests implements InvocationHandler, MasterChannel.Listener {
 
 	@Test
 	void continuesAfterAnError() {
-		this.failing = "batch";
+		this.failing = "sendTogether";
 		CompletionStage<String> lost = send("a");
 		this.failing = "";
 		send("b");
@@ -408,7 +408,7 @@ class MasterChannelTests implements InvocationHandler, MasterChannel.Listener {
 		if (method.getName().equals(this.failing)) {
 			throw new StackOverflowError("expected");
 		}
-		if (method.getName().equals("batch")) {
+		if (method.getName().equals("sendTogether")) {
 			this.messages.add(new ArrayList<>());
 		}
 		return InvocationHandler.invokeDefault(proxy, method, arguments);

@@ -336,7 +336,7 @@ class ClockComparisonTests implements Clocks {
 	}
 
 	@Test
-	void countsAPauseWithTheFirstPollThatShowsIt() {
+	void countsAPauseWithTheFirstCheckupThatShowsIt() {
 		Moment before = this.quorum.clocks().now();
 		pauseVirtualMachine(10);
 		Moment asked = this.comparison.begin();
