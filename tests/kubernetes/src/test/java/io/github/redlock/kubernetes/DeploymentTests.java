@@ -58,6 +58,12 @@ class DeploymentTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+	/**
+	 * A new master is quarantined for a minute if an instance cannot reach it at first.
+	 * That happens if the TLS handshake of a starting JVM is slow.
+	 */
+	private static final Duration LONGER_THAN_A_QUARANTINE = Duration.ofSeconds(90);
+
 	private static final int HTTP = 8080;
 
 	private static Cluster cluster;
@@ -209,7 +215,7 @@ class DeploymentTests {
 
 	private static void sellUntilAllMastersHaveTheToken(int shop) {
 		masters.forEach((master) -> asApplication(master, "del", TOKEN));
-		await().atMost(Duration.ofSeconds(30)).until(() -> {
+		await().atMost(LONGER_THAN_A_QUARANTINE).until(() -> {
 			post(shop, "/products/lamp/sell");
 			return masters.stream().allMatch((master) -> has(master, TOKEN));
 		});
