@@ -22,9 +22,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.github.redlock.quorum.round.RoundLimiter.Permit;
-import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
-import io.github.redlock.quorum.time.Timer;
+import io.github.redlock.quorum.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -32,19 +31,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Tests for {@link RoundLimiter}.
  */
-class RoundLimiterTests implements Clocks {
+class RoundLimiterTests {
 
 	private static final int LOWEST_LIMIT = 16;
 
-	private final EventLoop loop = new EventLoop(Runnable::run, (task, delay) -> Timer.Cancellable.NONE, () -> 0);
+	private final VirtualTime time = new VirtualTime();
 
-	private final RoundLimiter limiter = new RoundLimiter(Duration.ofMillis(50), this, this.loop);
+	private final EventLoop loop = new EventLoop(Runnable::run, this.time, () -> 0);
+
+	private final RoundLimiter limiter = new RoundLimiter(Duration.ofMillis(50), this.time, this.loop);
 
 	private final List<Permit> running = new ArrayList<>();
 
 	private final List<Long> begun = new ArrayList<>();
-
-	private long nanos;
 
 	@Test
 	void startsRoundsInOrderOfArrival() {
@@ -68,7 +67,7 @@ class RoundLimiterTests implements Clocks {
 		end(100);
 		int fast = this.running.size();
 		assertThat(fast).isGreaterThan(LOWEST_LIMIT + 50);
-		this.nanos += Duration.ofSeconds(1).toNanos();
+		this.time.run(Duration.ofSeconds(1));
 		end(fast);
 		assertThat(this.running).hasSizeLessThan(fast / 2);
 	}
@@ -156,16 +155,6 @@ class RoundLimiterTests implements Clocks {
 		for (int i = 0; i < rounds; i++) {
 			this.running.remove(0).release(Verdict.WON);
 		}
-	}
-
-	@Override
-	public long nanoTime() {
-		return this.nanos;
-	}
-
-	@Override
-	public long wallMicros() {
-		return this.nanos / 1000;
 	}
 
 }
