@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lease how long the lock lasts unless it is renewed; {@link #leaseAfter} adapts
  * it to {@code atLeast} and {@code maxHold}
- * @param waitFor how long to wait for a holder, which may be zero; the call can take
+ * @param waitFor how long to wait for a holder, or zero not to wait; the call can take
  * longer to find out whether the lock is free
  * @param renew whether to renew the lease until it is closed
  * @param atLeast the minimum time the lock is held, even if it is closed earlier

@@ -147,7 +147,8 @@ final class QueueTimeout {
 		return result.confirmedHolder() != null || !isWorthWaitingFor(predecessor);
 	}
 
-	// a predecessor that is still waiting would be notified of a release
+	// A predecessor that is still waiting replaces its result after a release, so an old
+	// one is a fair guess. One that has left never does.
 	private boolean hasOutdatedRefusal(Acquisition predecessor) {
 		LostRound result = predecessor.sharedResult().get();
 		return predecessor.isDoneWaiting() && result != null && result.verdict().isContended()

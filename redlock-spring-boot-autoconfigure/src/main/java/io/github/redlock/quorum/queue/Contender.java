@@ -122,7 +122,7 @@ public final class Contender {
 		this.permit = permit;
 		if (!permit.granted().isDone()) {
 			if (poll) {
-				// the announcement may have arrived already
+				// an announcement restores the rank, at once if it has already arrived
 				lastTrigger().mayBeFree().thenRun(() -> permit.reorder(arrival));
 			}
 			this.timer = this.quorum.loop().scheduleForCaller(step(this::permitTimedOut), stepTimeout());

@@ -68,7 +68,7 @@
  * round. If there is none yet, or only a reservation, or they are about to leave, it
  * waits briefly ({@code QueueTimeout}).
  * <li><b>Leaving.</b> A caller that gives up removes its process from the queues, unless
- * a successor inherits the ticket. With several keys, it does so only if it has arrived
+ * a successor inherits the ticket. For several keys, the successor must have arrived
  * before the ticket was taken.
  * </ol>
  * <h2>Other contenders</h2>

@@ -99,9 +99,8 @@ final class ClockComparison {
 		}
 	}
 
-	// if a clock has stepped during this checkup, some replies may predate the
-	// suspension;
-	// MasterWatch polls again after each step
+	// If a clock has stepped during this checkup, some replies may predate the
+	// suspension. MasterWatch runs another checkup after each step.
 	private boolean isSuspensionPossibleSince(Moment asked) {
 		return this.local.hasSteppedSince(asked.nanos()) || this.quorum.masters()
 			.stream()
