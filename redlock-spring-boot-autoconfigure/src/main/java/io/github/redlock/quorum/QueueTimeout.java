@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import io.github.redlock.quorum.queue.CallerQueues;
 import io.github.redlock.quorum.queue.SharedResult;
@@ -30,12 +30,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fails a caller whose wait time elapses behind other callers of this process. It has not
- * asked the masters, so it reports what its predecessors have found: a holder, an outage
- * or an overload.
- * <p>
- * A predecessor may have no result yet, or may be about to leave. The caller then stays
- * queued for a <i>grace period</i> of at most one call timeout. If it becomes the first
- * meanwhile, it asks the masters itself. Confined to the event loop.
+ * asked the masters, so it reports the first of these that exists:
+ * <ol>
+ * <li>a lease that this process holds;
+ * <li>a {@linkplain Certainty#CONCLUSIVE conclusive} result of a predecessor;
+ * <li>a {@linkplain Certainty#PROBABLE probable} one;
+ * <li>the overload that keeps a predecessor from asking;
+ * <li>that other callers are ahead.
+ * </ol>
+ * Without one of the first two, it stays queued while a predecessor is worth waiting for.
+ * This <i>grace period</i> lasts at most one call timeout. If the caller becomes the
+ * first meanwhile, it asks the masters itself. Confined to the event loop.
  */
 final class QueueTimeout {
 
@@ -101,8 +106,13 @@ final class QueueTimeout {
 			this.caller.giveUpBehindOthers();
 			return;
 		}
-		trackPredecessors();
-		LostRound conclusive = bestResult(this::hasConclusiveResult);
+		for (Acquisition predecessor : activePredecessors()) {
+			// only once, or each new reservation would cause a further round
+			if (this.predecessors.add(predecessor)) {
+				predecessor.sharedResult().recheckReservation();
+			}
+		}
+		LostRound conclusive = bestResult(Certainty.CONCLUSIVE);
 		if (conclusive != null) {
 			this.caller.giveUp(conclusive);
 			return;
@@ -116,14 +126,16 @@ final class QueueTimeout {
 		}
 	}
 
-	// only those that ask the masters or leave soon can change the result
-	private void trackPredecessors() {
+	/**
+	 * Return the callers ahead that can change the result: they ask the masters, or leave
+	 * soon.
+	 */
+	private List<Acquisition> activePredecessors() {
 		CallerQueues<Acquisition> callers = this.context.callers();
-		for (Acquisition ahead : callers.ahead(this.caller)) {
-			if ((callers.isFirstForAllKeys(ahead) || ahead.isAboutToLeave()) && this.predecessors.add(ahead)) {
-				ahead.sharedResult().recheckReservation();
-			}
-		}
+		return callers.ahead(this.caller)
+			.stream()
+			.filter((ahead) -> callers.isFirstForAllKeys(ahead) || ahead.isAboutToLeave())
+			.toList();
 	}
 
 	/**
@@ -133,30 +145,6 @@ final class QueueTimeout {
 	private static boolean isWorthWaitingFor(Acquisition predecessor) {
 		boolean resolved = predecessor.sharedResult().isResolved();
 		return !predecessor.isDoneWaiting() && (predecessor.isAboutToLeave() || !resolved);
-	}
-
-	/**
-	 * Return whether a predecessor has a result that no further waiting can improve.
-	 */
-	private boolean hasConclusiveResult(Acquisition predecessor) {
-		LostRound result = predecessor.sharedResult().get();
-		if (result == null || mayHaveMissedARelease(result)) {
-			return false;
-		}
-		// without a holder, the predecessor may still find the lock free
-		return result.confirmedHolder() != null || !isWorthWaitingFor(predecessor);
-	}
-
-	// A predecessor that is still waiting replaces its result after a release, so an old
-	// one is a fair guess. One that has left never does.
-	private boolean hasOutdatedRefusal(Acquisition predecessor) {
-		LostRound result = predecessor.sharedResult().get();
-		return predecessor.isDoneWaiting() && result != null && result.verdict().isContended()
-				&& mayHaveMissedARelease(result);
-	}
-
-	private boolean mayHaveMissedARelease(LostRound result) {
-		return result.startNanos() - this.caller.startNanos() < 0;
 	}
 
 	// in a later task, so that a predecessor that gives up has left the queues
@@ -171,7 +159,7 @@ final class QueueTimeout {
 	}
 
 	private void giveUpWithBestGuess() {
-		LostRound result = bestResult((predecessor) -> !hasOutdatedRefusal(predecessor));
+		LostRound result = bestResult(Certainty.PROBABLE);
 		if (result != null) {
 			this.caller.giveUp(result);
 		}
@@ -183,9 +171,43 @@ final class QueueTimeout {
 		}
 	}
 
-	private @Nullable LostRound bestResult(Predicate<Acquisition> among) {
-		return SharedResult.bestOf(this.predecessors.stream().filter(among).map(Acquisition::sharedResult),
-				this.caller.keys());
+	private @Nullable LostRound bestResult(Certainty minimum) {
+		Stream<SharedResult> results = this.predecessors.stream()
+			.filter((predecessor) -> certaintyOf(predecessor).compareTo(minimum) >= 0)
+			.map(Acquisition::sharedResult);
+		return SharedResult.bestOf(results, this.caller.keys());
+	}
+
+	private Certainty certaintyOf(Acquisition predecessor) {
+		LostRound result = predecessor.sharedResult().get();
+		if (result == null) {
+			return Certainty.NONE;
+		}
+		boolean olderThanThisCall = result.startNanos() - this.caller.startNanos() < 0;
+		if (olderThanThisCall) {
+			// only a predecessor that is still waiting would notice a release
+			return (result.verdict().isContended() && predecessor.isDoneWaiting()) ? Certainty.NONE
+					: Certainty.PROBABLE;
+		}
+		// without a holder, the predecessor may still find the lock free
+		return (result.confirmedHolder() == null && isWorthWaitingFor(predecessor)) ? Certainty.PROBABLE
+				: Certainty.CONCLUSIVE;
+	}
+
+	/**
+	 * How well the result of a predecessor explains the timeout, in ascending order.
+	 */
+	private enum Certainty {
+
+		/** There is no result, or the lock may have been released unnoticed. */
+		NONE,
+
+		/** Nothing contradicts it, but a further round may. */
+		PROBABLE,
+
+		/** It was found during this call, and waiting cannot improve it. */
+		CONCLUSIVE
+
 	}
 
 }

@@ -115,7 +115,9 @@ final class RetryTrigger {
 	}
 
 	/**
-	 * Fire after a delay, unless a later announcement cancels it. Call this only once.
+	 * Fire when the lease or reservation that the round has found expires. An
+	 * announcement cancels that from now on. One that has already arrived does not, since
+	 * it may concern the previous holder. Call this only once.
 	 */
 	void fireAtExpiry(Duration delay) {
 		if (isBeforeTimeout(delay)) {
