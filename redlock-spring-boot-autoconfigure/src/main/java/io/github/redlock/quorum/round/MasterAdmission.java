@@ -55,7 +55,59 @@ final class MasterAdmission {
 	 */
 	static final Duration SETTLING = Duration.ofSeconds(1);
 
-	private MasterAdmission() {
+	private final Quorum quorum;
+
+	private final Replies replies;
+
+	/**
+	 * Assess a checkup.
+	 * @param replies the replies of all masters
+	 */
+	MasterAdmission(Quorum quorum, Replies replies) {
+		this.quorum = quorum;
+		this.replies = replies;
+	}
+
+	/**
+	 * Return whether these are the masters of a new installation, and will probably vote
+	 * in a moment. That is unlikely while one hides its state.
+	 */
+	boolean isImminent() {
+		return !hasSeenData() && candidates().size() >= this.quorum.majority() && !isAnyStateHidden();
+	}
+
+	/**
+	 * Admit the masters of a new installation, or put new masters into quarantine.
+	 * @param age how long ago the masters were asked
+	 * @param settling how long the masters of an installation must have been new
+	 */
+	void settle(Duration age, Duration settling) {
+		if (hasSeenData()) {
+			// another process may be admitting all masters at this moment
+			Duration delay = areAllOthersDead() ? Duration.ZERO : SETTLING;
+			newMasters()
+				.forEach((right, reply) -> right.quarantineAfter(right.hasHadData() ? Duration.ZERO : delay, reply));
+			return;
+		}
+		Map<VotingRight, NewMaster> candidates = candidates();
+		if (candidates.size() < this.quorum.majority()) {
+			return;
+		}
+		if (areAllOthersDead()) {
+			admit(candidates, Durations.max(settling, age));
+		}
+		else if (isAnyStateHidden() && candidates.values().stream().allMatch(this::hasOutlastedAllLeases)) {
+			// lets them vote soon, since it counts from when they were first found empty
+			candidates.forEach((right, reply) -> right.quarantineAfter(Duration.ZERO, reply));
+		}
+	}
+
+	private boolean hasSeenData() {
+		return this.quorum.masters().stream().anyMatch((master) -> master.votingRight().hasHadData());
+	}
+
+	private boolean areAllOthersDead() {
+		return this.replies.count((reply) -> reply instanceof NewMaster || isDead(reply)) == this.quorum.size();
 	}
 
 	// unreachable or silent, or empty like the new masters but unable to record it
@@ -64,75 +116,50 @@ final class MasterAdmission {
 				|| (reply instanceof NotAsked notAsked && notAsked.silence().compareTo(SETTLING) >= 0);
 	}
 
-	// unlike one that hangs, which answers late or soon counts as dead
-	private static boolean hidesItsState(AcquireReply reply) {
-		return reply instanceof Unknown unknown && unknown.mayHaveData() && unknown.condition() == Condition.FAILING;
+	// a master that hangs hides nothing: it answers late, or soon counts as dead
+	private boolean isAnyStateHidden() {
+		return this.replies.count((reply) -> reply instanceof Unknown unknown && unknown.mayHaveData()
+				&& unknown.condition() == Condition.FAILING) > 0;
 	}
 
-	private static Map<VotingRight, NewMaster> newMasters(Replies replies, Quorum quorum) {
+	private boolean hasOutlastedAllLeases(NewMaster reply) {
+		return reply.age().compareTo(this.quorum.settings().maxLease()) > 0;
+	}
+
+	private Map<VotingRight, NewMaster> newMasters() {
 		Map<VotingRight, NewMaster> newMasters = new LinkedHashMap<>();
-		for (Master master : quorum.masters()) {
-			if (replies.of(master) instanceof NewMaster reply) {
+		for (Master master : this.quorum.masters()) {
+			if (this.replies.of(master) instanceof NewMaster reply) {
 				newMasters.put(master.votingRight(), reply);
 			}
 		}
 		return newMasters;
 	}
 
-	/**
-	 * Admit the masters of a new installation, or put new masters into quarantine.
-	 * @param replies the replies of all masters
-	 * @param age how long ago the masters were asked
-	 * @param settling how long the masters of an installation must have been new
-	 * @return {@code false} if it is worth waiting, because the masters of a new
-	 * installation will probably vote in a moment
-	 */
-	static boolean settle(Quorum quorum, Replies replies, Duration age, Duration settling) {
-		Map<VotingRight, NewMaster> newMasters = newMasters(replies, quorum);
-		boolean othersDead = newMasters.size() + replies.count(MasterAdmission::isDead) == quorum.size();
-		if (quorum.masters().stream().anyMatch((master) -> master.votingRight().hasHadData())) {
-			// another process may be admitting all masters at this moment
-			Duration delay = othersDead ? Duration.ZERO : SETTLING;
-			newMasters
-				.forEach((right, reply) -> right.quarantineAfter(right.hasHadData() ? Duration.ZERO : delay, reply));
-			return true;
-		}
+	private Map<VotingRight, NewMaster> candidates() {
+		Map<VotingRight, NewMaster> candidates = newMasters();
 		// each step begins its time as a new master anew, so it would block the others
-		newMasters.keySet().removeIf((right) -> right.clock().isErratic());
-		if (newMasters.size() < quorum.majority()) {
-			return true;
-		}
-		boolean anyHidden = replies.count(MasterAdmission::hidesItsState) > 0;
-		if (othersDead) {
-			admit(quorum, newMasters, Durations.max(settling, age));
-		}
-		else if (anyHidden && newMasters.values()
-			.stream()
-			.allMatch((reply) -> reply.age().compareTo(quorum.settings().maxLease()) > 0)) {
-			// lets them vote soon, since it counts from when they were first found empty
-			newMasters.forEach((right, reply) -> right.quarantineAfter(Duration.ZERO, reply));
-		}
-		// the start of an application does not wait for a master that hides its state
-		return anyHidden;
+		candidates.keySet().removeIf((right) -> right.clock().isErratic());
+		return candidates;
 	}
 
 	// Each master must have been empty since before this checkup. Otherwise, it may have
 	// lost its data after another one was admitted.
-	private static void admit(Quorum quorum, Map<VotingRight, NewMaster> newMasters, Duration minAge) {
-		boolean settled = newMasters.entrySet()
+	private void admit(Map<VotingRight, NewMaster> candidates, Duration minAge) {
+		boolean settled = candidates.entrySet()
 			.stream()
 			.allMatch((each) -> QuorumSettings.withoutDrift(each.getValue().age()).compareTo(minAge) >= 0
 					&& !each.getKey().clock().hasStepped());
 		if (settled) {
-			newMasters.forEach((right, reply) -> admit(quorum, right, reply, quorum.nodeTimeout()));
+			candidates.forEach((right, reply) -> admit(right, reply, this.quorum.nodeTimeout()));
 		}
 	}
 
 	// retries sooner than the next checkup would: the master grants nothing before
-	private static void admit(Quorum quorum, VotingRight right, NewMaster reply, Duration pause) {
+	private void admit(VotingRight right, NewMaster reply, Duration pause) {
 		right.admit(reply, (admitted) -> {
 			if (admitted == Answer.NONE && pause.compareTo(SETTLING) < 0) {
-				quorum.loop().schedule(() -> admit(quorum, right, reply, pause.multipliedBy(2)), pause);
+				this.quorum.loop().schedule(() -> admit(right, reply, pause.multipliedBy(2)), pause);
 			}
 		});
 	}

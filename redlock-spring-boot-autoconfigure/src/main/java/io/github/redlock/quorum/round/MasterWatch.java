@@ -106,11 +106,13 @@ public final class MasterWatch {
 	private void runCheckup() {
 		Moment start = this.comparison.begin();
 		this.quorum.askAll((master, callback) -> master.inspect(ANY_KEY, callback), (replies) -> {
-			if (MasterAdmission.settle(this.quorum, replies, start.until(this.quorum.clocks().now()), this.settling)) {
-				this.votersKnown.complete(null);
+			MasterAdmission admission = new MasterAdmission(this.quorum, replies);
+			admission.settle(start.until(this.quorum.clocks().now()), this.settling);
+			if (admission.isImminent()) {
+				checkupAfter(ADMISSION_INTERVAL);
 			}
 			else {
-				checkupAfter(ADMISSION_INTERVAL);
+				this.votersKnown.complete(null);
 			}
 			this.comparison.compare(replies, start);
 		});

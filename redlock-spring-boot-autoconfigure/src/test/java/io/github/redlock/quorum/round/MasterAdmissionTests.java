@@ -51,13 +51,13 @@ class MasterAdmissionTests {
 
 	@Test
 	void admitsMastersThatHaveAllBeenNewForASecond() {
-		assertThat(settle(SHORT, SETTLED, SETTLED, SETTLED)).isFalse();
+		assertThat(settle(SHORT, SETTLED, SETTLED, SETTLED).isImminent()).isTrue();
 		assertCalls("admit", "admit", "admit");
 	}
 
 	@Test
 	void admitsMastersEvenIfLeasesAreShorterThanASecond() {
-		assertThat(settle(quorum(Duration.ofMillis(500)), SHORT, SETTLED, SETTLED, SETTLED)).isFalse();
+		assertThat(settle(quorum(Duration.ofMillis(500)), SHORT, SETTLED, SETTLED, SETTLED).isImminent()).isTrue();
 		assertCalls("admit", "admit", "admit");
 	}
 
@@ -71,13 +71,13 @@ class MasterAdmissionTests {
 
 	@Test
 	void doesNotAdmitMastersBeforeTheyHaveBeenNewForASecond() {
-		assertThat(settle(SHORT, SETTLED, SETTLED, new NewMaster(2, Duration.ofMillis(900)))).isFalse();
+		assertThat(settle(SHORT, SETTLED, SETTLED, new NewMaster(2, Duration.ofMillis(900))).isImminent()).isTrue();
 		assertCalls(null, null, null);
 	}
 
 	@Test
 	void doesNotAdmitAMasterThatMayHaveLostItsDataWhenAnotherHadBeenAdmitted() {
-		assertThat(settle(Duration.ofMillis(1200), SETTLED, SETTLED, SETTLED)).isFalse();
+		assertThat(settle(Duration.ofMillis(1200), SETTLED, SETTLED, SETTLED).isImminent()).isTrue();
 		assertCalls(null, null, null);
 	}
 
@@ -109,7 +109,7 @@ class MasterAdmissionTests {
 	@Test
 	void quarantinesANewMasterAmongOthersUnlessItIsBeingAdmitted() {
 		reportData(0);
-		assertThat(settle(SHORT, new Granted(1), SETTLED, SETTLED)).isTrue();
+		assertThat(settle(SHORT, new Granted(1), SETTLED, SETTLED).isImminent()).isFalse();
 		assertCalls(null, null, null);
 		this.scheduled.forEach(Runnable::run);
 		assertCalls(null, "quarantine", "quarantine");
@@ -118,14 +118,17 @@ class MasterAdmissionTests {
 	@Test
 	void doesNotAdmitMastersIfAnotherOneHadDataBeforeItDied() {
 		reportData(0);
-		assertThat(settle(SHORT, new Unknown("connection refused", Condition.UNREACHABLE), SETTLED, SETTLED)).isTrue();
+		assertThat(
+				settle(SHORT, new Unknown("connection refused", Condition.UNREACHABLE), SETTLED, SETTLED).isImminent())
+			.isFalse();
 		this.scheduled.forEach(Runnable::run);
 		assertCalls(null, "quarantine", "quarantine");
 	}
 
 	@Test
 	void decidesNothingWhileAnotherMasterIsLoadingItsData() {
-		assertThat(settle(SHORT, SETTLED, SETTLED, new Unknown("LOADING", Condition.FAILING, true))).isTrue();
+		assertThat(settle(SHORT, SETTLED, SETTLED, new Unknown("LOADING", Condition.FAILING, true)).isImminent())
+			.isFalse();
 		assertThat(this.scheduled).isEmpty();
 		assertCalls(null, null, null);
 	}
@@ -133,7 +136,7 @@ class MasterAdmissionTests {
 	@Test
 	void decidesNothingAboutOldEmptyMastersBecauseOfOneLateAnswer() {
 		NewMaster old = new NewMaster(1, Duration.ofHours(2));
-		assertThat(settle(SHORT, old, old, new Unknown("no answer", Condition.HUNG))).isFalse();
+		assertThat(settle(SHORT, old, old, new Unknown("no answer", Condition.HUNG)).isImminent()).isTrue();
 		assertThat(this.scheduled).isEmpty();
 		assertCalls(null, null, null);
 	}
@@ -141,7 +144,7 @@ class MasterAdmissionTests {
 	@Test
 	void quarantinesNewMastersIfAnotherOneKeepsRejectingTheLogin() {
 		NewMaster old = new NewMaster(1, Duration.ofHours(2));
-		assertThat(settle(SHORT, old, old, new Unknown("WRONGPASS", Condition.FAILING, true))).isTrue();
+		assertThat(settle(SHORT, old, old, new Unknown("WRONGPASS", Condition.FAILING, true)).isImminent()).isFalse();
 		this.scheduled.forEach(Runnable::run);
 		assertCalls("quarantine", "quarantine", null);
 	}
@@ -149,7 +152,7 @@ class MasterAdmissionTests {
 	@Test
 	void doesNotAdmitMastersIfItHasSeenOneOfThemVote() {
 		reportData(1);
-		assertThat(settle(SHORT, SETTLED, SETTLED, SETTLED)).isTrue();
+		assertThat(settle(SHORT, SETTLED, SETTLED, SETTLED).isImminent()).isFalse();
 		this.scheduled.forEach(Runnable::run);
 		assertCalls("quarantine", "quarantine", "quarantine");
 	}
@@ -189,15 +192,15 @@ class MasterAdmissionTests {
 		RecordingMaster.inspect(this.quorum, master);
 	}
 
-	private boolean settle(Duration age, AcquireReply... replies) {
+	private MasterAdmission settle(Duration age, AcquireReply... replies) {
 		return settle(this.quorum, age, replies);
 	}
 
-	private static boolean settle(Quorum quorum, Duration age, AcquireReply... replies) {
-		Replies all = RecordingMaster.replies(quorum, (index) -> replies[index]);
-		return CompletableFuture
-			.supplyAsync(() -> MasterAdmission.settle(quorum, all, age, MasterAdmission.SETTLING), quorum.loop())
-			.join();
+	private static MasterAdmission settle(Quorum quorum, Duration age, AcquireReply... replies) {
+		MasterAdmission admission = new MasterAdmission(quorum,
+				RecordingMaster.replies(quorum, (index) -> replies[index]));
+		CompletableFuture.runAsync(() -> admission.settle(age, MasterAdmission.SETTLING), quorum.loop()).join();
+		return admission;
 	}
 
 	private void assertCalls(String... calls) {
