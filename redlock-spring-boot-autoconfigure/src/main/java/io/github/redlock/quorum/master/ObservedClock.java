@@ -32,8 +32,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ObservedClock {
 
-	/** The maximum drift between two clocks: 1 %. */
-	private static final int DRIFT_DIVISOR = 100;
+	/**
+	 * The maximum drift between two clocks: 1 %. The validity of a lease allows for it.
+	 */
+	public static final int DRIFT_DIVISOR = 100;
 
 	/** A smaller step does not matter: the validity of a lease allows for it. */
 	private static final long TOLERATED_MICROS = 2_000;

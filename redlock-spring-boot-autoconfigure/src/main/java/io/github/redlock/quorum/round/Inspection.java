@@ -81,7 +81,7 @@ public final class Inspection {
 	 */
 	private static @Nullable LockHolder holderOf(String key, Replies replies) {
 		Busy mostNamed = replies.mostNamedHolder();
-		boolean freeOnMajority = replies.isWon();
+		boolean freeOnMajority = replies.hasMajorityGranted();
 		if (freeOnMajority || mostNamed == null) {
 			return null;
 		}

@@ -18,6 +18,7 @@ package io.github.redlock.quorum.round;
 
 import java.time.Duration;
 
+import io.github.redlock.quorum.master.ObservedClock;
 import io.github.redlock.quorum.time.Durations;
 
 /**
@@ -39,8 +40,6 @@ public record QuorumSettings(Duration nodeTimeout, Duration retryMinDelay, Durat
 
 	private static final Duration CLOCK_DRIFT = Duration.ofMillis(2);
 
-	private static final int DRIFT_DIVISOR = 100;
-
 	private static final int MAX_DOUBLINGS = 16;
 
 	/**
@@ -55,7 +54,7 @@ public record QuorumSettings(Duration nodeTimeout, Duration retryMinDelay, Durat
 	 * @return the time less 1 % and 2 ms; not positive if nothing is left
 	 */
 	public static Duration withoutDrift(Duration time) {
-		return time.minus(Durations.divide(time, DRIFT_DIVISOR)).minus(CLOCK_DRIFT);
+		return time.minus(Durations.divide(time, ObservedClock.DRIFT_DIVISOR)).minus(CLOCK_DRIFT);
 	}
 
 	/**

@@ -122,7 +122,7 @@ public final class Replies {
 		return granted() + count(AcquireReply::isRefusal);
 	}
 
-	boolean isWon() {
+	boolean hasMajorityGranted() {
 		return isMajority(granted());
 	}
 

@@ -156,7 +156,7 @@ public final class Round {
 	}
 
 	private void assess() {
-		if (this.replies.isWon()) {
+		if (this.replies.hasMajorityGranted()) {
 			this.voting = false;
 			chooseToken();
 		}
