@@ -42,7 +42,9 @@ import io.github.redlock.test.RedisMasters;
  * The numbers of callers take turns in several passes, since the speed of a machine may
  * change from minute to minute. A first pass warms the JVM up. Each lock has a new key.
  * With the system property {@code reuseKeys}, each caller keeps its key instead, so that
- * more callers also mean more keys.
+ * more callers also mean more keys. With the system property {@code oneKey}, all of them
+ * compete for one key instead. They wait for that many milliseconds, and try again at
+ * once if they fail.
  */
 public final class LoadBenchmark {
 
@@ -53,6 +55,9 @@ public final class LoadBenchmark {
 	private static final Duration LEASE = Duration.ofSeconds(10);
 
 	private static final boolean REUSE_KEYS = Boolean.getBoolean("reuseKeys");
+
+	/** The wait time in ms if all callers request one key, or else {@code null}. */
+	private static final Long ONE_KEY_WAIT = Long.getLong("oneKey");
 
 	private static final List<Integer> CALLERS = List.of(300, 1000, 2000, 5000, 20000);
 
@@ -159,22 +164,28 @@ public final class LoadBenchmark {
 			return this.client.lock(key).lease(LEASE);
 		}
 
+		private RedLockClient.LockSpec lockOf(int caller) {
+			if (ONE_KEY_WAIT != null) {
+				return lock("contended").waitFor(Duration.ofMillis(ONE_KEY_WAIT));
+			}
+			return lock("unique:" + (REUSE_KEYS ? caller : keys.incrementAndGet()));
+		}
+
 		private void next(int caller) {
 			if (this.stopped) {
 				this.finished.release();
 				return;
 			}
-			lock("unique:" + (REUSE_KEYS ? caller : keys.incrementAndGet())).acquireAsync()
-				.whenComplete((lease, failure) -> {
-					if (failure != null) {
-						this.failures.increment();
-						next(caller);
-					}
-					else {
-						this.locks.increment();
-						lease.closeAsync().whenComplete((closed, impossible) -> next(caller));
-					}
-				});
+			lockOf(caller).acquireAsync().whenComplete((lease, failure) -> {
+				if (failure != null) {
+					this.failures.increment();
+					next(caller);
+				}
+				else {
+					this.locks.increment();
+					lease.closeAsync().whenComplete((closed, impossible) -> next(caller));
+				}
+			});
 		}
 
 	}
