@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 import io.github.redlock.Lease;
@@ -51,18 +50,17 @@ class CancelledCallersTests {
 
 	@Test
 	void beginNoRoundWhenTheLimiterAdmitsThem() {
-		AtomicInteger beforeCancellation = new AtomicInteger();
-		this.world.whileLoopIsBusy(this.process, () -> {
-			List<CompletableFuture<Lease>> callers = acquireEach(100);
-			// by then, the limiter has admitted a few rounds, and the others wait
-			callers.get(0).thenAccept((first) -> {
-				beforeCancellation.set(this.world.requests());
-				delayTasksOfCallers();
-				cancel(callers);
-				first.closeAsync();
-			});
+		this.world.slowDownMaster(Duration.ofMillis(1));
+		List<CompletableFuture<Lease>> callers = acquireEach(100);
+		int admitted = callers.size() - this.world.waitingRounds(this.process);
+		callers.get(0).thenAccept((first) -> {
+			delayTasksOfCallers();
+			cancel(callers);
+			first.closeAsync();
 		});
-		assertThat(beforeCancellation).hasValueLessThan(100).hasValue(this.world.requests());
+		this.world.run(Duration.ofMillis(300));
+		assertThat(admitted).isLessThan(callers.size());
+		assertThat(this.world.requests()).isBetween(1, admitted);
 		assertThat(this.world.leftovers()).isEmpty();
 	}
 

@@ -172,6 +172,10 @@ final class PausedWorld implements InvocationHandler, Clocks {
 		}
 	}
 
+	int waitingRounds(QuorumLocks process) {
+		return this.processes.get(process).limiter().waiting();
+	}
+
 	private LockTable table() {
 		Map<String, ObjIntConsumer<String>> subscribers = new HashMap<>();
 		LockTable table = new LockTable(this.time::wallMicros, (key, process, ahead) -> {

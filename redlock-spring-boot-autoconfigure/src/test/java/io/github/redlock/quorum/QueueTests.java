@@ -478,7 +478,7 @@ class QueueTests implements InvocationHandler, Clocks {
 		this.holder = "b";
 		List<CompletableFuture<Lease>> attempts = simultaneousAttempts();
 		assertThat(attempts).map(QueueTests::holderReportedTo).containsOnly("instance b");
-		assertThat(this.calls).filteredOn("acquire"::equals).hasSizeLessThan(attempts.size() / 100);
+		assertThat(this.calls).filteredOn("acquire"::equals).hasSize(2);
 	}
 
 	@Test
@@ -524,9 +524,17 @@ class QueueTests implements InvocationHandler, Clocks {
 		QuorumLocks locks = locks(Runnable::run);
 		this.answered = new CompletableFuture<>();
 		List<CompletableFuture<Lease>> attempts = Stream.generate(() -> singleAttempt(locks)).limit(1000).toList();
-		this.answered.complete(null);
+		// the second caller begins a round of its own when the first one leaves
+		answerPendingRequests();
+		answerPendingRequests();
 		assertThat(attempts).allMatch(CompletableFuture::isDone);
 		return attempts;
+	}
+
+	private void answerPendingRequests() {
+		CompletableFuture<Void> pending = this.answered;
+		this.answered = new CompletableFuture<>();
+		pending.complete(null);
 	}
 
 	@Test

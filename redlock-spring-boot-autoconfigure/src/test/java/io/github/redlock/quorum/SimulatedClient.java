@@ -145,7 +145,7 @@ final class SimulatedClient implements Clocks, Timer {
 				List.of(listener()), QuorumObserver.NONE);
 	}
 
-	// tasks take no virtual time, so their time slices would otherwise never end
+	// tasks take no virtual time, so no turn of the loop would otherwise run out of time
 	private long taskClock() {
 		this.taskNanos += NANOS_PER_TASK;
 		return this.taskNanos;

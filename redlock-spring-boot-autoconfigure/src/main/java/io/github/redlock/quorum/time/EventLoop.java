@@ -37,20 +37,22 @@ import org.jspecify.annotations.Nullable;
  * Calls, replies and timeouts all arrive here as tasks. A task never runs inside another
  * one, and must not block. Thread-safe.
  * <p>
- * A burst of callers must not delay renewals and replies. A {@link Throttle} therefore
- * limits how many of their tasks are ahead of another one, and a {@link TimeSlicer} how
- * long these take.
+ * A burst of callers must not delay renewals, replies and hand-overs. A {@link Throttle}
+ * therefore limits how many of their tasks are ahead of another one.
  */
 public final class EventLoop implements Executor, Timer {
 
 	private static final Logger logger = Loggers.of(EventLoop.class);
 
-	/** A turn ends after so many tasks or one time slice, so that replies are read. */
+	/** A turn ends after this time, so that the thread reads the replies. */
+	private static final long MAX_TURN_NANOS = 2_000_000;
+
+	/** It also ends after so many tasks. */
 	private static final int MAX_TASKS_IN_A_ROW = 256;
 
 	private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
-	private final Throttle throttle = new Throttle((task) -> execute(inSlice(task)));
+	private final Throttle throttle = new Throttle(this);
 
 	private final AtomicBoolean running = new AtomicBoolean();
 
@@ -60,20 +62,17 @@ public final class EventLoop implements Executor, Timer {
 
 	private final LongSupplier nanoTime;
 
-	private final TimeSlicer slicer;
-
 	/**
 	 * Create a loop.
 	 * @param thread lends its thread to the loop for one turn at a time; with Redis, it
 	 * is the thread of all connections
 	 * @param timer measures the delays, on any thread
-	 * @param nanoTime the monotonic clock, which measures how long tasks take
+	 * @param nanoTime the monotonic clock, which measures how long a turn takes
 	 */
 	public EventLoop(Executor thread, Timer timer, LongSupplier nanoTime) {
 		this.thread = thread;
 		this.timer = timer;
 		this.nanoTime = nanoTime;
-		this.slicer = new TimeSlicer(this, nanoTime);
 	}
 
 	@Override
@@ -121,32 +120,21 @@ public final class EventLoop implements Executor, Timer {
 	}
 
 	/**
-	 * Run a task on this loop after a delay. Once another task has cancelled it, it never
-	 * runs, even if it was already due.
+	 * Run a task on this loop after a delay, and after the replies that have arrived by
+	 * then. Once another task has cancelled it, it never runs, even if it was already
+	 * due.
 	 */
 	@Override
 	public Cancellable schedule(Runnable task, Duration delay) {
-		return schedule(task, delay, this::executeAfterReplies);
+		return schedule(task, delay, this);
 	}
 
 	/**
-	 * Schedule the timeout or the pause of a caller. Thousands may be due at once, so the
-	 * task first passes the {@link Throttle}. Like every scheduled task, it then runs
-	 * after the replies that have arrived, which may cancel it. That is a later task of
-	 * the loop, which needs a time slice of its own.
+	 * Schedule the timeout or the pause of a caller. Thousands may be due at once, so it
+	 * is throttled like the tasks of {@link #executeForCaller}.
 	 */
 	public Cancellable scheduleForCaller(Runnable task, Duration delay) {
-		return schedule(task, delay, (due) -> executeForCaller(() -> executeAfterReplies(inSlice(due))));
-	}
-
-	private Runnable inSlice(Runnable task) {
-		return () -> this.slicer.runOrDefer(task);
-	}
-
-	// The thread reads its connections between two turns. The first turn may have begun
-	// before a reply arrived, so only the second one is sure to follow it.
-	private void executeAfterReplies(Runnable task) {
-		this.thread.execute(() -> this.thread.execute(() -> execute(task)));
+		return schedule(task, delay, this::executeForCaller);
 	}
 
 	private Cancellable schedule(Runnable task, Duration delay, Executor queue) {
@@ -156,7 +144,7 @@ public final class EventLoop implements Executor, Timer {
 				task.run();
 			}
 		};
-		Cancellable timeout = this.timer.schedule(() -> queue.execute(unlessCancelled), delay);
+		Cancellable timeout = this.timer.schedule(() -> executeAfterReplies(unlessCancelled, queue), delay);
 		return () -> {
 			cancelled.set(true);
 			try {
@@ -167,6 +155,12 @@ public final class EventLoop implements Executor, Timer {
 				logFailure(ex);
 			}
 		};
+	}
+
+	// The thread reads its connections between two turns. The first turn may have begun
+	// before a reply arrived, so only the second one is sure to follow it.
+	private void executeAfterReplies(Runnable task, Executor queue) {
+		this.thread.execute(() -> this.thread.execute(() -> queue.execute(task)));
 	}
 
 	/**
@@ -205,7 +199,7 @@ public final class EventLoop implements Executor, Timer {
 			long start = this.nanoTime.getAsLong();
 			for (int i = 0; i < MAX_TASKS_IN_A_ROW && !this.tasks.isEmpty(); i++) {
 				this.tasks.remove().run();
-				if (this.nanoTime.getAsLong() - start >= TimeSlicer.SLICE_NANOS) {
+				if (this.nanoTime.getAsLong() - start >= MAX_TURN_NANOS) {
 					break;
 				}
 			}

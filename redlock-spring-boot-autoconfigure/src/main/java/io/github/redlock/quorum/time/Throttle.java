@@ -29,7 +29,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class Throttle {
 
-	private static final int MAX_ADMITTED = 128;
+	/**
+	 * Each step of a hand-over or a renewal may wait for so many tasks. With more,
+	 * callers that fail and retry would take most of the time in which a lock could be
+	 * used.
+	 */
+	private static final int MAX_ADMITTED = 4;
 
 	private final Executor loop;
 

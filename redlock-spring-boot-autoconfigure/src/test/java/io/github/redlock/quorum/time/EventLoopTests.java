@@ -120,6 +120,14 @@ class EventLoopTests {
 		assertThat(this.ran.indexOf("renewal")).isLessThan(1000);
 	}
 
+	@Test
+	void aReleaseWaitsForOnlyAFewCallersOfABurst() {
+		IntStream.range(0, 1000).forEach((i) -> this.loop.executeForCaller(() -> this.ran.add("caller")));
+		this.loop.submitRelease(() -> CompletableFuture.completedStage(this.ran.add("release")));
+		runThread();
+		assertThat(this.ran.indexOf("release")).isBetween(0, 5);
+	}
+
 	@ParameterizedTest
 	@ValueSource(strings = { "call", "timeout", "release" })
 	void slowTasksOfCallersDoNotDelayOtherTasks(String kind) {
@@ -143,24 +151,23 @@ class EventLoopTests {
 
 	@Test
 	void aDeferredCallerDoesNotOvertakeEarlierTasks() {
-		IntStream.range(0, 3).forEach((i) -> this.loop.executeForCaller(slow("slow")));
+		IntStream.range(0, 10).forEach((i) -> this.loop.executeForCaller(slow("slow")));
 		this.loop.execute(() -> {
 			this.loop.execute(() -> this.ran.add("loss"));
 			this.loop.executeForCaller(() -> this.ran.add("caller"));
 		});
 		runThread();
-		assertThat(this.ran).containsExactly("slow", "slow", "slow", "loss", "caller");
+		assertThat(this.ran).hasSize(12).containsSubsequence("loss", "caller");
 	}
 
 	@Test
 	void deferredCallersContinueAfterAnError() {
-		IntStream.range(0, 2).forEach((i) -> this.loop.executeForCaller(slow("slow")));
-		this.loop.executeForCaller(() -> {
+		IntStream.range(0, 10).forEach((i) -> this.loop.executeForCaller(() -> {
 			throw new StackOverflowError("expected");
-		});
+		}));
 		this.loop.executeForCaller(() -> this.ran.add("next"));
 		runThread();
-		assertThat(this.ran).containsExactly("slow", "slow", "next");
+		assertThat(this.ran).containsExactly("next");
 	}
 
 	@Test
@@ -229,7 +236,7 @@ class EventLoopTests {
 
 	private Runnable slow(String name) {
 		return () -> {
-			this.nanos += TimeSlicer.SLICE_NANOS / 2;
+			this.nanos += TimeUnit.MILLISECONDS.toNanos(1);
 			this.ran.add(name);
 		};
 	}
