@@ -17,6 +17,7 @@
 package io.github.redlock.quorum;
 
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 
 import io.github.redlock.quorum.round.QuorumSettings;
 import io.github.redlock.quorum.time.Durations;
@@ -83,6 +84,17 @@ public record LockOptions(Duration lease, Duration waitFor, boolean renew, Durat
 
 	LockOptions withHold(Duration atLeast, @Nullable Duration maxHold) {
 		return new LockOptions(this.lease, this.waitFor, this.renew, atLeast, maxHold, this.name);
+	}
+
+	/**
+	 * Let the hold times count from now, instead of from the acquisition.
+	 * @param held how long the lock has been held at least
+	 * @param age how long it has been held at most
+	 */
+	LockOptions after(Duration held, Duration age) {
+		Duration longest = ChronoUnit.FOREVER.getDuration().minus(age);
+		return withHold(this.atLeast.plus(held),
+				(this.maxHold != null) ? Durations.min(this.maxHold, longest).plus(age) : null);
 	}
 
 	public LockOptions withName(@Nullable String name) {

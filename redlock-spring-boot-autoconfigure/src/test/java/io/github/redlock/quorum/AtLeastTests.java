@@ -17,6 +17,7 @@
 package io.github.redlock.quorum;
 
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -220,6 +221,15 @@ class AtLeastTests {
 		assertThatExceptionOfType(LeaseLostException.class)
 			.isThrownBy(() -> lease.holdBetween(Duration.ZERO, Duration.ofHours(1)));
 		assertThat(lease.isValid()).isFalse();
+	}
+
+	@Test
+	void maximumMayBeUnlimited() {
+		Lease lease = this.client.lock("a").maxHold(SOON.multipliedBy(2)).acquire();
+		this.world.run(SOON);
+		lease.holdBetween(Duration.ZERO, ChronoUnit.FOREVER.getDuration());
+		this.world.run(PausedWorld.LEASE.multipliedBy(2));
+		assertThat(lease.isValid()).isTrue();
 	}
 
 	@Test
