@@ -124,8 +124,8 @@ public interface Lease extends AutoCloseable {
 	 * Set how long the lock is held from now on, and renew the lease. This replaces
 	 * {@link RedLockClient.LockSpec#atLeast(Duration)} and
 	 * {@link RedLockClient.LockSpec#maxHold(Duration)}. A renewal never shortens the lock
-	 * on the masters. If the application ends before it has released the lock, the
-	 * masters keep it until the latest end that was requested.
+	 * on the masters. If the application ends before it has released the lock, a former,
+	 * longer minimum therefore still applies.
 	 * @param atLeast the minimum hold time, even if the lease is closed earlier
 	 * @param atMost the maximum hold time, which may be arbitrarily long
 	 * @throws IllegalArgumentException if the maximum is shorter than the minimum, or too

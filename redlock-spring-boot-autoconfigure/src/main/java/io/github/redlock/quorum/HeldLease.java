@@ -195,7 +195,7 @@ final class HeldLease implements Lease {
 		LockOptions.requireRequestedHold(atLeast, atMost);
 		synchronized (this) {
 			// the age is read last, so it is not smaller
-			LockOptions changed = this.options.withHold(atLeast, atMost).after(heldByMonotonicClock(), age());
+			LockOptions changed = this.options.withHoldFromNow(atLeast, atMost, heldByMonotonicClock(), age());
 			if (isValid()) {
 				this.options = changed;
 				setGrantAndScheduleCheck(this.grant);

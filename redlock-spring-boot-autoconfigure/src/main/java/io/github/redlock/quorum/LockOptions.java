@@ -82,19 +82,18 @@ public record LockOptions(Duration lease, Duration waitFor, boolean renew, Durat
 		return withHold(this.atLeast, maxHold);
 	}
 
-	LockOptions withHold(Duration atLeast, @Nullable Duration maxHold) {
+	private LockOptions withHold(Duration atLeast, @Nullable Duration maxHold) {
 		return new LockOptions(this.lease, this.waitFor, this.renew, atLeast, maxHold, this.name);
 	}
 
 	/**
-	 * Let the hold times count from now, instead of from the acquisition.
-	 * @param held how long the lock has been held at least
-	 * @param age how long it has been held at most
+	 * Set hold times that count from now, instead of from the acquisition.
+	 * @param held a lower bound of the time since the acquisition
+	 * @param age an upper bound of that time
 	 */
-	LockOptions after(Duration held, Duration age) {
-		Duration longest = ChronoUnit.FOREVER.getDuration().minus(age);
-		return withHold(this.atLeast.plus(held),
-				(this.maxHold != null) ? Durations.min(this.maxHold, longest).plus(age) : null);
+	LockOptions withHoldFromNow(Duration atLeast, Duration atMost, Duration held, Duration age) {
+		Duration longestWithoutOverflow = ChronoUnit.FOREVER.getDuration().minus(age);
+		return withHold(held.plus(atLeast), age.plus(Durations.min(atMost, longestWithoutOverflow)));
 	}
 
 	public LockOptions withName(@Nullable String name) {
