@@ -86,7 +86,6 @@ final class Acquisition implements Contender.Caller {
 		this.contender = new Contender(this, this.quorum, context.tickets(), context.announcements(), context.random());
 		this.queueTimeout = new QueueTimeout(this, context);
 		this.observation = context.observer().acquiring(keys, options);
-		Futures.onCancel(this.outcome, (failure) -> this.quorum.loop().executeForCaller(() -> cancel(failure)));
 	}
 
 	// any thread may cancel it
@@ -112,8 +111,14 @@ final class Acquisition implements Contender.Caller {
 	}
 
 	void begin() {
-		if (!this.doneWaiting) {
-			runOrFail(this::enterLocalQueues);
+		runOrFail(this::arrive);
+	}
+
+	private void arrive() {
+		// not sooner: cancellations overtake arrivals, and could crowd them out
+		Futures.onCancel(this.outcome, (failure) -> this.quorum.loop().executeRelease(() -> cancel(failure)));
+		if (!this.doneWaiting && !isCancelled()) {
+			enterLocalQueues();
 		}
 	}
 
@@ -217,7 +222,7 @@ final class Acquisition implements Contender.Caller {
 
 	// the contender handles the verdict first; after a win, this has no effect
 	private void failInALaterTask(Throwable failure) {
-		this.quorum.loop().executeForCaller(() -> fail(failure));
+		this.quorum.loop().executeRelease(() -> fail(failure));
 	}
 
 	/**

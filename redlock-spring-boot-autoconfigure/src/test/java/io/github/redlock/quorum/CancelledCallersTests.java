@@ -17,10 +17,12 @@
 package io.github.redlock.quorum;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.github.redlock.Lease;
 import org.junit.jupiter.api.Test;
@@ -54,7 +56,7 @@ class CancelledCallersTests {
 		List<CompletableFuture<Lease>> callers = acquireEach(100);
 		int admitted = callers.size() - this.world.waitingRounds(this.process);
 		callers.get(0).thenAccept((first) -> {
-			delayTasksOfCallers();
+			delayCancellations();
 			cancel(callers);
 			first.closeAsync();
 		});
@@ -74,7 +76,7 @@ class CancelledCallersTests {
 		this.world.whileLoopIsBusy(this.process, () -> {
 			holder.closeAsync();
 			deliverAnnouncements();
-			delayTasksOfCallers();
+			delayCancellations();
 			cancelled.cancel(false);
 		});
 		deliverAnnouncements();
@@ -99,6 +101,36 @@ class CancelledCallersTests {
 	}
 
 	@Test
+	void receiveNoLockThatIsReleasedAfterTheirCancellation() {
+		Lease holder = this.process.acquireAsync(List.of("a"), PATIENT).join();
+		List<CompletableFuture<Lease>> callers = Stream.generate(() -> this.process.acquireAsync(List.of("a"), PATIENT))
+			.limit(10)
+			.toList();
+		assertFreeAfter(() -> {
+			cancel(callers);
+			holder.closeAsync();
+		});
+	}
+
+	@Test
+	void receiveNoLockIfTheyAreCancelledBeforeTheyArrive() {
+		Lease holder = this.process.acquireAsync(List.of("a"), PATIENT).join();
+		assertFreeAfter(() -> {
+			this.process.acquireAsync(List.of("a"), PATIENT).cancel(false);
+			holder.closeAsync();
+		});
+	}
+
+	private void assertFreeAfter(Runnable calls) {
+		List<CompletableFuture<Lease>> attempt = new ArrayList<>();
+		this.world.whileLoopIsBusy(this.process, () -> {
+			calls.run();
+			attempt.add(this.process.acquireAsync(List.of("a"), PATIENT.withWaitFor(Duration.ZERO)));
+		});
+		assertThat(attempt.get(0)).isCompletedWithValueMatching(Lease::isValid);
+	}
+
+	@Test
 	void keepNoLockWhileACallbackOfTheirTimeoutIsRunning() {
 		Lease holder = this.process.acquireAsync(List.of("a"), PATIENT).join();
 		CompletableFuture<Lease> timedOut = this.process.acquireAsync(List.of("a"), RETAINED);
@@ -118,8 +150,8 @@ class CancelledCallersTests {
 	}
 
 	// fills the throttle, so that other tasks overtake the cancellation
-	private void delayTasksOfCallers() {
-		IntStream.range(0, 1000).forEach((i) -> this.world.loop(this.process).executeForCaller(() -> {
+	private void delayCancellations() {
+		IntStream.range(0, 1000).forEach((i) -> this.world.loop(this.process).executeRelease(() -> {
 		}));
 	}
 

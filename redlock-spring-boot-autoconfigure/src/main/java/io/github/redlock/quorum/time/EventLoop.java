@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * Calls, replies and timeouts all arrive here as tasks. A task never runs inside another
  * one, and must not block. Thread-safe.
  * <p>
- * A burst of callers must not delay renewals, replies and hand-overs. A {@link Throttle}
+ * A burst of callers must not delay renewals, replies and releases. A {@link Throttle}
  * therefore limits how many of their tasks are ahead of another one.
  */
 public final class EventLoop implements Executor, Timer {
@@ -83,10 +83,19 @@ public final class EventLoop implements Executor, Timer {
 
 	/**
 	 * Run a task for a caller that does not hold its lock yet. If thousands of callers
-	 * arrive, retry or give up at once, other tasks overtake them.
+	 * arrive, retry or time out at once, other tasks overtake them.
 	 */
 	public void executeForCaller(Runnable task) {
 		this.throttle.executeForCaller(task);
+	}
+
+	/**
+	 * Run a task that gives up a lock, or a place in its queue. It is throttled like the
+	 * tasks of {@link #executeForCaller}, but overtakes those that the throttle holds
+	 * back.
+	 */
+	public void executeRelease(Runnable task) {
+		this.throttle.executeRelease(task);
 	}
 
 	/**
@@ -106,12 +115,11 @@ public final class EventLoop implements Executor, Timer {
 	}
 
 	/**
-	 * Begin an operation that releases locks. It is throttled like the tasks of
-	 * {@link #executeForCaller}, but overtakes those that the throttle holds back.
+	 * Begin an operation that is throttled like the tasks of {@link #executeRelease}.
 	 * @return a future of its result, which completes on this loop
 	 */
 	public <T extends @Nullable Object> CompletableFuture<T> submitRelease(Supplier<CompletionStage<T>> operation) {
-		return submit(operation, this.throttle::executeRelease);
+		return submit(operation, this::executeRelease);
 	}
 
 	private static <T extends @Nullable Object> CompletableFuture<T> submit(Supplier<CompletionStage<T>> operation,

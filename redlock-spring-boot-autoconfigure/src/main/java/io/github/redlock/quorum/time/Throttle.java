@@ -30,9 +30,8 @@ import org.jspecify.annotations.Nullable;
 final class Throttle {
 
 	/**
-	 * Each step of a hand-over or a renewal may wait for so many tasks. With more,
-	 * callers that fail and retry would take most of the time in which a lock could be
-	 * used.
+	 * Each release may wait for so many tasks, while its lock is idle. Callers that keep
+	 * failing on that lock would fill a larger limit, and slow down every hand-over.
 	 */
 	private static final int MAX_ADMITTED = 4;
 
@@ -70,19 +69,32 @@ final class Throttle {
 	}
 
 	private void admit(Runnable task) {
-		this.loop.execute(() -> {
-			Runnable next = takeNextOrFreePlace();
-			if (next != null) {
-				admit(next);
+		try {
+			this.loop.execute(() -> admitNextAndRun(task));
+		}
+		catch (RuntimeException | Error ex) {
+			// a few lost places would block all callers; no call, since the stack may be
+			// full
+			synchronized (this) {
+				this.admitted--;
 			}
-			task.run();
-		});
+			throw ex;
+		}
+	}
+
+	private void admitNextAndRun(Runnable task) {
+		Runnable next = takeNextOrFreePlace();
+		if (next != null) {
+			admit(next);
+		}
+		task.run();
 	}
 
 	private synchronized @Nullable Runnable takeNextOrFreePlace() {
 		Runnable next = (this.releases.isEmpty() ? this.callers : this.releases).poll();
 		if (next == null) {
-			this.admitted--;
+			// a task may run although its submission has failed, and has freed its place
+			this.admitted = Math.max(0, this.admitted - 1);
 		}
 		return next;
 	}

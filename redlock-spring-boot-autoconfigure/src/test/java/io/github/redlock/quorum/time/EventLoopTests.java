@@ -234,6 +234,22 @@ class EventLoopTests {
 		assertThat(this.ran).containsExactly("first", "second");
 	}
 
+	@Test
+	void acceptsCallersAfterItsThreadWasOftenNotAvailable() {
+		EventLoop refused = new EventLoop((task) -> {
+			if (this.count++ < 10) {
+				throw new RejectedExecutionException();
+			}
+			task.run();
+		}, this.loop, () -> this.nanos);
+		for (int i = 0; i < 10; i++) {
+			assertThatExceptionOfType(RejectedExecutionException.class)
+				.isThrownBy(() -> refused.executeForCaller(() -> this.ran.add("refused")));
+		}
+		refused.executeForCaller(() -> this.ran.add("accepted"));
+		assertThat(this.ran).endsWith("accepted");
+	}
+
 	private Runnable slow(String name) {
 		return () -> {
 			this.nanos += TimeUnit.MILLISECONDS.toNanos(1);
