@@ -115,7 +115,7 @@ final class Acquisition implements Contender.Caller {
 	}
 
 	private void arrive() {
-		// not sooner: cancellations overtake arrivals, and could crowd them out
+		// only now, or cancellations, which have priority, could starve arrivals
 		Futures.onCancel(this.outcome, (failure) -> this.quorum.loop().executeRelease(() -> cancel(failure)));
 		if (!this.doneWaiting && !isCancelled()) {
 			enterLocalQueues();
@@ -220,7 +220,7 @@ final class Acquisition implements Contender.Caller {
 		}
 	}
 
-	// the contender handles the verdict first; after a win, this has no effect
+	// lets the contender handle the verdict first; after a win, fail() does nothing
 	private void failInALaterTask(Throwable failure) {
 		this.quorum.loop().executeRelease(() -> fail(failure));
 	}

@@ -98,7 +98,7 @@ final class QueueTimeout {
 		this.timer = this.context.quorum().loop().scheduleForCaller(() -> this.caller.runOrFail(step), delay);
 	}
 
-	private void check(boolean inGracePeriod) {
+	private void check(boolean mayKeepWaiting) {
 		if (this.stopped) {
 			return;
 		}
@@ -107,7 +107,7 @@ final class QueueTimeout {
 			return;
 		}
 		for (Acquisition predecessor : activePredecessors()) {
-			// only once, or each new reservation would cause a further round
+			// once per predecessor, or each new reservation would cause a further round
 			if (this.predecessors.add(predecessor)) {
 				predecessor.sharedResult().recheckReservation();
 			}
@@ -118,7 +118,7 @@ final class QueueTimeout {
 			return;
 		}
 		List<Acquisition> pending = this.predecessors.stream().filter(QueueTimeout::isWorthWaitingFor).toList();
-		if (inGracePeriod && !pending.isEmpty()) {
+		if (mayKeepWaiting && !pending.isEmpty()) {
 			pending.forEach((predecessor) -> predecessor.sharedResult().addListener(this.progressListener));
 		}
 		else {

@@ -115,8 +115,8 @@ final class RetryTrigger {
 	}
 
 	/**
-	 * Fire when the lease or reservation that the round has found expires. An
-	 * announcement cancels that from now on. One that has already arrived does not, since
+	 * Fire when the lease or reservation that the round has found expires. A later
+	 * announcement cancels this timer. An earlier announcement has no effect on it, since
 	 * it may concern the previous holder. Call this only once.
 	 */
 	void fireAtExpiry(Duration delay) {

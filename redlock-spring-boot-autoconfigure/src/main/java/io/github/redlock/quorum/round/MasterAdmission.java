@@ -138,7 +138,7 @@ final class MasterAdmission {
 
 	private Map<VotingRight, NewMaster> candidates() {
 		Map<VotingRight, NewMaster> candidates = newMasters();
-		// each step begins its time as a new master anew, so it would block the others
+		// each step of its clock resets its age, so such a master would block the others
 		candidates.keySet().removeIf((right) -> right.clock().isErratic());
 		return candidates;
 	}
@@ -155,7 +155,7 @@ final class MasterAdmission {
 		}
 	}
 
-	// retries sooner than the next checkup would: the master grants nothing before
+	// retries before the next checkup: the master grants nothing until it is admitted
 	private void admit(VotingRight right, NewMaster reply, Duration pause) {
 		right.admit(reply, (admitted) -> {
 			if (admitted == Answer.NONE && pause.compareTo(SETTLING) < 0) {

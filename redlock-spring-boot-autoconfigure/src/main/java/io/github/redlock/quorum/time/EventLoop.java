@@ -92,7 +92,7 @@ public final class EventLoop implements Executor, Timer {
 	/**
 	 * Run a task that gives up a lock, or a place in its queue. It is throttled like the
 	 * tasks of {@link #executeForCaller}, but overtakes those that the throttle holds
-	 * back.
+	 * back. Releases keep their order, and no later task of a caller overtakes them.
 	 */
 	public void executeRelease(Runnable task) {
 		this.throttle.executeRelease(task);

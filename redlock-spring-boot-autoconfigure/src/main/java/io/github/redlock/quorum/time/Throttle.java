@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 final class Throttle {
 
 	/**
-	 * Each release may wait for so many tasks, while its lock is idle. Callers that keep
-	 * failing on that lock would fill a larger limit, and slow down every hand-over.
+	 * A release waits behind up to this many tasks, while its lock is idle. With a larger
+	 * limit, callers that keep failing on that lock would slow down every hand-over.
 	 */
 	private static final int MAX_ADMITTED = 4;
 
@@ -73,8 +73,7 @@ final class Throttle {
 			this.loop.execute(() -> admitNextAndRun(task));
 		}
 		catch (RuntimeException | Error ex) {
-			// a few lost places would block all callers; no call, since the stack may be
-			// full
+			// frees the place inline, since a method call could overflow the stack again
 			synchronized (this) {
 				this.admitted--;
 			}
@@ -93,7 +92,7 @@ final class Throttle {
 	private synchronized @Nullable Runnable takeNextOrFreePlace() {
 		Runnable next = (this.releases.isEmpty() ? this.callers : this.releases).poll();
 		if (next == null) {
-			// a task may run although its submission has failed, and has freed its place
+			// a task whose submission has failed may still run, without a place
 			this.admitted = Math.max(0, this.admitted - 1);
 		}
 		return next;
