@@ -115,7 +115,7 @@ final class Acquisition implements Contender.Caller {
 	}
 
 	private void arrive() {
-		// only now, or cancellations, which have priority, could starve arrivals
+		// not in the constructor: cancellations have priority, and could starve arrivals
 		Futures.onCancel(this.outcome, (failure) -> this.quorum.loop().executeRelease(() -> cancel(failure)));
 		if (!this.doneWaiting && !isCancelled()) {
 			enterLocalQueues();

@@ -107,7 +107,8 @@ final class QueueTimeout {
 			return;
 		}
 		for (Acquisition predecessor : activePredecessors()) {
-			// once per predecessor, or each new reservation would cause a further round
+			// a lock that was reserved for another process probably has a holder by now;
+			// asks once per predecessor, or each new reservation would cause a round
 			if (this.predecessors.add(predecessor)) {
 				predecessor.sharedResult().recheckReservation();
 			}
