@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.github.redlock.quorum.queue.CallerQueues;
@@ -33,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * asked the masters, so it reports the first of these that exists:
  * <ol>
  * <li>a lease that this process holds;
- * <li>a {@linkplain Certainty#CONCLUSIVE conclusive} result of a predecessor;
- * <li>a {@linkplain Certainty#PROBABLE probable} one;
+ * <li>a {@linkplain #hasConclusiveResult conclusive} result of a predecessor;
+ * <li>any other result that is not {@linkplain #hasStaleResult stale};
  * <li>the overload that keeps a predecessor from asking;
  * <li>that other callers are ahead.
  * </ol>
@@ -113,7 +114,7 @@ final class QueueTimeout {
 				predecessor.sharedResult().recheckReservation();
 			}
 		}
-		LostRound conclusive = bestResult(Certainty.CONCLUSIVE);
+		LostRound conclusive = bestResult(this::hasConclusiveResult);
 		if (conclusive != null) {
 			this.caller.giveUp(conclusive);
 			return;
@@ -160,7 +161,7 @@ final class QueueTimeout {
 	}
 
 	private void giveUpWithBestGuess() {
-		LostRound result = bestResult(Certainty.PROBABLE);
+		LostRound result = bestResult((predecessor) -> !hasStaleResult(predecessor));
 		if (result != null) {
 			this.caller.giveUp(result);
 		}
@@ -172,43 +173,33 @@ final class QueueTimeout {
 		}
 	}
 
-	private @Nullable LostRound bestResult(Certainty minimum) {
-		Stream<SharedResult> results = this.predecessors.stream()
-			.filter((predecessor) -> certaintyOf(predecessor).compareTo(minimum) >= 0)
-			.map(Acquisition::sharedResult);
+	private @Nullable LostRound bestResult(Predicate<Acquisition> eligible) {
+		Stream<SharedResult> results = this.predecessors.stream().filter(eligible).map(Acquisition::sharedResult);
 		return SharedResult.bestOf(results, this.caller.keys());
 	}
 
-	private Certainty certaintyOf(Acquisition predecessor) {
+	/**
+	 * Return whether a predecessor has a result from during this call, which further
+	 * waiting cannot improve. Unless it names the holder, the next round may succeed.
+	 */
+	private boolean hasConclusiveResult(Acquisition predecessor) {
 		LostRound result = predecessor.sharedResult().get();
-		if (result == null) {
-			return Certainty.NONE;
-		}
-		boolean olderThanThisCall = result.startNanos() - this.caller.startNanos() < 0;
-		if (olderThanThisCall) {
-			// only a predecessor that is still waiting would notice a release
-			return (result.verdict().isContended() && predecessor.isDoneWaiting()) ? Certainty.NONE
-					: Certainty.PROBABLE;
-		}
-		// without a holder, the predecessor may still find the lock free
-		return (result.confirmedHolder() == null && isWorthWaitingFor(predecessor)) ? Certainty.PROBABLE
-				: Certainty.CONCLUSIVE;
+		return result != null && !beganBeforeThisCall(result)
+				&& (result.confirmedHolder() != null || !isWorthWaitingFor(predecessor));
 	}
 
 	/**
-	 * How well the result of a predecessor explains the timeout, in ascending order.
+	 * Return whether a predecessor was refused before this call, and has left since.
+	 * Nobody would have noticed if the lock had been released.
 	 */
-	private enum Certainty {
+	private boolean hasStaleResult(Acquisition predecessor) {
+		LostRound result = predecessor.sharedResult().get();
+		return result != null && result.verdict().isContended() && beganBeforeThisCall(result)
+				&& predecessor.isDoneWaiting();
+	}
 
-		/** There is no result, or the lock may have been released unnoticed. */
-		NONE,
-
-		/** Nothing contradicts it, but a further round may. */
-		PROBABLE,
-
-		/** It was found during this call, and waiting cannot improve it. */
-		CONCLUSIVE
-
+	private boolean beganBeforeThisCall(LostRound round) {
+		return round.startNanos() - this.caller.startNanos() < 0;
 	}
 
 }
