@@ -209,20 +209,13 @@ final class Acquisition implements Contender.Caller {
 	 * reply.
 	 */
 	private void cancel(Throwable failure) {
-		Round round = this.contender.lastRound();
-		if (round != null && successor() != null) {
-			round.verdict().thenRun(() -> runOrFail(() -> failInALaterTask(failure)));
-			// now, so that the observed wait does not include the rest of the round
-			reportFailure(failure);
-		}
-		else {
+		if (successor() == null) {
 			fail(failure);
+			return;
 		}
-	}
-
-	// lets the contender handle the verdict first; after a win, fail() does nothing
-	private void failInALaterTask(Throwable failure) {
-		this.quorum.loop().executeRelease(() -> fail(failure));
+		this.contender.afterCurrentRound(() -> fail(failure));
+		// now, so that the observed wait does not include the rest of the round
+		reportFailure(failure);
 	}
 
 	/**

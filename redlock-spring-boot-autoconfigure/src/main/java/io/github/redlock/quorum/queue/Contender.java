@@ -18,6 +18,7 @@ package io.github.redlock.quorum.queue;
 
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 import io.github.redlock.quorum.master.AcquireReply.Granted;
@@ -32,6 +33,7 @@ import io.github.redlock.quorum.round.Verdict;
 import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Timer;
+import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +80,9 @@ public final class Contender {
 	private @Nullable Permit permit;
 
 	private @Nullable Round round;
+
+	/** Completes once the verdict of the last round has been acted upon. */
+	private CompletableFuture<?> roundHandled = Futures.done();
 
 	/** Belongs to the last round. */
 	private @Nullable RetryTrigger trigger;
@@ -153,7 +158,8 @@ public final class Contender {
 		Round next = newRound();
 		this.round = next;
 		next.overdue().thenAccept((lost) -> roundOverdue(permit, lost)).exceptionally(EventLoop::logFailure);
-		next.begin().thenAccept((verdict) -> this.caller.runOrFail(() -> roundDecided(permit, next, verdict)));
+		this.roundHandled = next.begin()
+			.thenAccept((verdict) -> this.caller.runOrFail(() -> roundDecided(permit, next, verdict)));
 	}
 
 	private void replaceTrigger() {
@@ -260,6 +266,14 @@ public final class Contender {
 				this.caller.runOrFail(step);
 			}
 		};
+	}
+
+	/**
+	 * Run an action when the round in progress has ended, or at once if there is none. It
+	 * is skipped if the caller has acquired the lock or given up by then.
+	 */
+	public void afterCurrentRound(Runnable action) {
+		this.roundHandled.thenRun(step(action));
 	}
 
 	public SharedResult sharedResult() {

@@ -325,10 +325,6 @@ public final class Round {
 		return this.claims.get(master.index());
 	}
 
-	public CompletableFuture<Verdict> verdict() {
-		return this.verdict;
-	}
-
 	/**
 	 * Return a future that completes if this round begins to wait for late replies. For
 	 * those who cannot wait with it, it has found no quorum.
