@@ -214,7 +214,7 @@ final class Acquisition implements Contender.Caller {
 			return;
 		}
 		this.contender.afterCurrentRound(() -> fail(failure));
-		// now, so that the observed wait does not include the rest of the round
+		// the observed wait ends now; the later fail() only gives up the place
 		reportFailure(failure);
 	}
 

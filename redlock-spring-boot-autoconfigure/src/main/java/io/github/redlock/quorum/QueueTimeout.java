@@ -39,9 +39,12 @@ import org.jspecify.annotations.Nullable;
  * <li>the overload that keeps a predecessor from asking;
  * <li>that other callers are ahead.
  * </ol>
- * Without one of the first two, it stays queued while a predecessor is worth waiting for.
- * This <i>grace period</i> lasts at most one call timeout. If the caller becomes the
- * first meanwhile, it asks the masters itself. Confined to the event loop.
+ * The overload, and a result without a quorum, are reported as an unavailable quorum. A
+ * refusal or a caller in this process makes the lock busy ({@link LockFailures}).
+ * <p>
+ * Without one of the first two, the caller stays queued while a predecessor is worth
+ * waiting for. This <i>grace period</i> lasts at most one call timeout. If the caller
+ * becomes the first meanwhile, it asks the masters itself. Confined to the event loop.
  */
 final class QueueTimeout {
 
@@ -104,16 +107,11 @@ final class QueueTimeout {
 			return;
 		}
 		if (this.context.remainingOfLeaseOn(this.caller.keys()) != null) {
+			// the exception names that lease
 			this.caller.giveUpBehindOthers();
 			return;
 		}
-		for (Acquisition predecessor : activePredecessors()) {
-			// a lock that was reserved for another process probably has a holder by now;
-			// asks once per predecessor, or each new reservation would cause a round
-			if (this.predecessors.add(predecessor)) {
-				predecessor.sharedResult().recheckReservation();
-			}
-		}
+		addPredecessorsAndRecheckReservations();
 		LostRound conclusive = bestResult(this::hasConclusiveResult);
 		if (conclusive != null) {
 			this.caller.giveUp(conclusive);
@@ -125,6 +123,16 @@ final class QueueTimeout {
 		}
 		else {
 			giveUpWithBestGuess();
+		}
+	}
+
+	private void addPredecessorsAndRecheckReservations() {
+		for (Acquisition predecessor : activePredecessors()) {
+			// a lock that was reserved for another process probably has a holder by now;
+			// asks once per predecessor, or each new reservation would cause a round
+			if (this.predecessors.add(predecessor)) {
+				predecessor.sharedResult().recheckReservation();
+			}
 		}
 	}
 

@@ -141,7 +141,7 @@ public final class Contender {
 			this.caller.giveUp(lost);
 		}
 		else {
-			// a reservation or a split vote must not make a free lock look busy
+			// a reservation or a split vote leaves open who would have won
 			this.caller.giveUpOverloaded();
 		}
 	}
@@ -190,7 +190,7 @@ public final class Contender {
 		return Durations.max(this.caller.timeLeft(), this.quorum.callTimeout());
 	}
 
-	// only its own caller waits for the late replies
+	// the callers behind learn that there is no quorum; only this one keeps waiting
 	private void roundOverdue(Permit permit, LostRound lost) {
 		permit.release(lost.verdict());
 		this.sharedResult.set(lost);
@@ -216,7 +216,7 @@ public final class Contender {
 		if (lost.verdict() == Verdict.BUSY && timeLeft.compareTo(Duration.ZERO) <= 0) {
 			// a missing reply may confirm the holder, which makes extra rounds pointless;
 			// after a split vote, the next round waits longer for replies instead
-			lost.relevantReplies().thenRun(step(() -> retryOrGiveUp(lost, timeLeft)));
+			lost.holderSettled().thenRun(step(() -> retryOrGiveUp(lost, timeLeft)));
 		}
 		else {
 			retryOrGiveUp(lost, timeLeft);
@@ -248,7 +248,7 @@ public final class Contender {
 		replies.masters(Granted.class::isInstance).forEach(trigger::markReady);
 		trigger.fireWithin(longest);
 		// the estimate counts missing replies as free, so it awaits those that may matter
-		lost.relevantReplies().thenRun(step(() -> trigger.fireAtExpiry(replies.majorityFreeAfter())));
+		lost.holderSettled().thenRun(step(() -> trigger.fireAtExpiry(replies.majorityFreeAfter())));
 		trigger.fired().thenRun(step(this::requestPermit));
 	}
 
@@ -319,6 +319,7 @@ public final class Contender {
 		}
 		LostRound lost = lastLostRound();
 		Verdict loss = (lost != null) ? lost.verdict() : null;
+		// an inherited ticket has its place even before the first round
 		boolean hasPlace = loss == null || loss.keepsPlaceInQueues();
 		if (hasPlace && successor != null && successor.mayInheritTicketTakenAt(this.ticketNanos)) {
 			successor.ticket = this.ticket;

@@ -72,7 +72,7 @@ public final class SharedResult {
 	void set(LostRound lost) {
 		this.lost = lost;
 		this.rechecking = false;
-		lost.relevantReplies().thenRun(this::notifyListeners).exceptionally(EventLoop::logFailure);
+		lost.holderSettled().thenRun(this::notifyListeners).exceptionally(EventLoop::logFailure);
 	}
 
 	void clear() {
@@ -83,7 +83,7 @@ public final class SharedResult {
 	 * Return whether there is a result that is not about to change.
 	 */
 	public boolean isResolved() {
-		return this.lost != null && !this.rechecking && this.lost.relevantReplies().isDone();
+		return this.lost != null && !this.rechecking && this.lost.holderSettled().isDone();
 	}
 
 	/**

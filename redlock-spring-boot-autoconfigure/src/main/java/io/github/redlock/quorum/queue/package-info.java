@@ -28,9 +28,9 @@
  * ({@link io.github.redlock.quorum.queue.Tickets}).
  * <li><b>Queue of a master.</b> A master that refuses puts the process into the queue of
  * each key, and keeps it there until ten seconds after its last request.
- * <li><b>Holder.</b> The refusals name it, and it is reported if a majority agrees. The
- * lock also counts as busy if the masters that have not voted could complete that
- * majority.
+ * <li><b>Holder.</b> A refusal names the holder. The exception names it only if a
+ * majority agrees. The lock also counts as busy if the masters that have not voted could
+ * complete that majority.
  * <li><b>Announcement.</b> When a released lock can be claimed, each master sends the
  * first eight processes their positions
  * ({@link io.github.redlock.quorum.queue.Announcements}). That limits their wait to one
@@ -65,8 +65,8 @@
  * a majority names the same holder, or too few masters answer. Otherwise, all contenders
  * could fail on a free lock ({@code ExtraRounds}).
  * <li><b>Shared result.</b> A caller that times out behind others reports their last lost
- * round. If there is none yet, or only a reservation, or they are about to leave, it
- * waits briefly ({@code QueueTimeout}).
+ * round. It waits briefly if the caller ahead has no result yet, has found only a
+ * reservation, or is about to leave ({@code QueueTimeout}).
  * <li><b>Leaving.</b> A caller that gives up removes its process from the queues, unless
  * a successor inherits the ticket. For several keys, the successor must have arrived
  * before the ticket was taken.

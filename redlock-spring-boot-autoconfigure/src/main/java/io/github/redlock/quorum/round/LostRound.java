@@ -71,7 +71,7 @@ public record LostRound(Verdict verdict, LockRequest request, long startNanos, R
 	 * {@link #confirmedHolder()}, which may remain {@code null}. If the lock may be held,
 	 * but no majority names the holder yet, that takes all replies.
 	 */
-	public CompletableFuture<?> relevantReplies() {
+	public CompletableFuture<?> holderSettled() {
 		boolean mayBeHeld = this.verdict == Verdict.BUSY || this.verdict == Verdict.SPLIT;
 		return (mayBeHeld && confirmedHolder() == null) ? this.allReplied : Futures.done();
 	}
