@@ -238,7 +238,13 @@ final class Acquisition implements Contender.Caller {
 	}
 
 	void reportFailure(Throwable failure) {
-		takeObservation().failed(failure, this.contender.rounds());
+		try {
+			takeObservation().failed(failure, this.contender.rounds());
+		}
+		catch (RuntimeException | Error ex) {
+			// neither this caller nor those behind it may be left waiting
+			EventLoop.logFailure(ex);
+		}
 		this.outcome.completeExceptionally(failure);
 	}
 

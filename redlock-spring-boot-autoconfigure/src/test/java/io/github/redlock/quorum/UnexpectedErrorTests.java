@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -107,13 +108,44 @@ class UnexpectedErrorTests {
 		EventLoop loop = new EventLoop(Runnable::run, world::schedule, () -> 0);
 		QuorumLocks locks = new Fleet(world, FAST).start("faulty", world, loop,
 				(keys, options) -> new FailingAfterRenewal());
+		List<String> causes = causesLoggedDuring(() -> {
+			locks.acquireAsync(KEYS, OPTIONS);
+			world.run(OPTIONS.lease().dividedBy(2));
+		});
+		assertThat(causes).containsExactly("expected");
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void errorWhileAFailureIsObservedBlocksNobody(boolean cancelled) {
+		PausedWorld world = new PausedWorld();
+		Fleet fleet = new Fleet(world, FAST);
+		QuorumLocks locks = fleet.startObservedBy((keys, options) -> new FailingAfterFailure());
+		CompletableFuture<Lease> holder = fleet.start(1).get(0).acquireAsync(KEYS, OPTIONS);
+		world.run(Duration.ofMillis(10));
+		CompletableFuture<Lease> first = locks.acquireAsync(KEYS, OPTIONS.withWaitFor(Duration.ofMillis(20)));
+		CompletableFuture<Lease> successor = locks.acquireAsync(KEYS, OPTIONS);
+		world.run(Duration.ofMillis(10));
+		List<String> causes = causesLoggedDuring(() -> {
+			if (cancelled) {
+				first.cancel(false);
+			}
+			world.run(Duration.ofMillis(50));
+		});
+		holder.join().closeAsync();
+		world.run(Duration.ofMillis(10));
+		assertThat(first).isCompletedExceptionally();
+		assertThat(successor).isCompleted();
+		assertThat(causes).containsExactly("expected");
+	}
+
+	private static List<String> causesLoggedDuring(Runnable action) {
 		List<String> causes = new ArrayList<>();
 		try (LogRecorder recorder = LogRecorder.of(EventLoop.class, Level.WARN,
 				(entry) -> causes.add(entry.getThrowableProxy().getMessage()))) {
-			locks.acquireAsync(KEYS, OPTIONS);
-			world.run(OPTIONS.lease().dividedBy(2));
+			action.run();
 		}
-		assertThat(causes).containsExactly("expected");
+		return causes;
 	}
 
 	private static List<Throwable> failuresOfFirstUses(int uses, Source source,
@@ -145,6 +177,15 @@ class UnexpectedErrorTests {
 
 		@Override
 		public void renewed(boolean succeeded) {
+			throw new InternalError("expected");
+		}
+
+	}
+
+	private static final class FailingAfterFailure implements QuorumObserver.Acquiring {
+
+		@Override
+		public void failed(Throwable failure, int rounds) {
 			throw new InternalError("expected");
 		}
 
