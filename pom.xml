@@ -49,7 +49,7 @@
 	</modules>
 
 	<properties>
-		<java.version>17</java.version>
+		<java.version>25</java.version>
 		<project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
 		<project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
 
@@ -74,40 +74,40 @@
 		<!-- the modules that have long tests say true -->
 		<test.long>false</test.long>
 
-		<spring-boot.version>4.2.0</spring-boot.version>
+		<spring-boot.version>4.2.1</spring-boot.version>
 		<spring-boot-3.version>3.5.16</spring-boot-3.version>
-		<redisson.version>4.8.0</redisson.version>
+		<redisson.version>4.9.0</redisson.version>
 		<shedlock.version>7.6.0</shedlock.version>
 		<embedded-redis.version>1.4.4</embedded-redis.version>
-		<blockhound.version>1.0.17.RELEASE</blockhound.version>
-		<archunit.version>1.5.0</archunit.version>
+		<blockhound.version>1.0.19.RELEASE</blockhound.version>
+		<archunit.version>1.5.1</archunit.version>
 		<jmh.version>1.37</jmh.version>
 		<!-- as Spring Boot has them -->
 		<aspectj.version>1.9.27</aspectj.version>
 		<kotlin.version>2.4.21</kotlin.version>
 
-		<errorprone.version>2.42.0</errorprone.version>
-		<nullaway.version>0.14.3</nullaway.version>
-		<spring-javaformat.version>0.0.47</spring-javaformat.version>
-		<checkstyle.version>12.3.1</checkstyle.version>
+		<errorprone.version>2.54.0</errorprone.version>
+		<nullaway.version>0.14.4</nullaway.version>
+		<spring-javaformat.version>0.0.48</spring-javaformat.version>
+		<checkstyle.version>14.6.0</checkstyle.version>
 
 		<aspectj-maven-plugin.version>1.14.1</aspectj-maven-plugin.version>
 		<cyclonedx-maven-plugin.version>2.9.3</cyclonedx-maven-plugin.version>
-		<flatten-maven-plugin.version>1.8.0</flatten-maven-plugin.version>
-		<japicmp-maven-plugin.version>0.27.0</japicmp-maven-plugin.version>
+		<flatten-maven-plugin.version>1.10.2</flatten-maven-plugin.version>
+		<japicmp-maven-plugin.version>1.1.0</japicmp-maven-plugin.version>
 		<maven-checkstyle-plugin.version>3.6.0</maven-checkstyle-plugin.version>
 		<maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
 		<maven-compiler-plugin.version>3.16.0</maven-compiler-plugin.version>
 		<maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
 		<maven-deploy-plugin.version>3.2.0</maven-deploy-plugin.version>
-		<maven-enforcer-plugin.version>3.7.0</maven-enforcer-plugin.version>
+		<maven-enforcer-plugin.version>3.8.0</maven-enforcer-plugin.version>
 		<maven-gpg-plugin.version>3.2.8</maven-gpg-plugin.version>
 		<maven-install-plugin.version>3.2.0</maven-install-plugin.version>
 		<maven-jar-plugin.version>3.5.1</maven-jar-plugin.version>
 		<maven-javadoc-plugin.version>3.12.0</maven-javadoc-plugin.version>
 		<maven-resources-plugin.version>3.5.0</maven-resources-plugin.version>
-		<maven-source-plugin.version>3.4.0</maven-source-plugin.version>
-		<maven-surefire-plugin.version>3.6.1</maven-surefire-plugin.version>
+		<maven-source-plugin.version>3.5.0</maven-source-plugin.version>
+		<maven-surefire-plugin.version>3.7.0</maven-surefire-plugin.version>
 
 		<!-- only the sample is an application: see its pom -->
 		<spring-boot.run.skip>true</spring-boot.run.skip>
@@ -336,10 +336,10 @@
 						<configuration>
 							<rules>
 								<requireMavenVersion>
-									<version>[3.8.7,)</version>
+									<version>[3.10,)</version>
 								</requireMavenVersion>
 								<requireJavaVersion>
-									<version>[17,)</version>
+									<version>[${java.version},)</version>
 								</requireJavaVersion>
 							</rules>
 						</configuration>

@@ -62,6 +62,9 @@ final class QuorumRedissonRedLock extends RedissonRedLock {
 	private static final String LISTENER = "a key event on one master says nothing about the lock. "
 			+ "Declare a bean of type RedLockListener, or use RedLockClient and Lease.onLost";
 
+	private static final String LEASE_TIME = "RedissonRedLock cannot change the lease time of a held lock. "
+			+ "Use RedLockClient and Lease.holdBetween";
+
 	/** The time to live of a free lock, as Redis returns it. */
 	private static final long FREE = -2;
 
@@ -323,6 +326,26 @@ final class QuorumRedissonRedLock extends RedissonRedLock {
 		throw unsupported("removeListenerAsync", LISTENER);
 	}
 
+	@Override
+	public boolean updateLeaseTime(Duration leaseTime) {
+		throw unsupported("updateLeaseTime", LEASE_TIME);
+	}
+
+	@Override
+	public RFuture<Boolean> updateLeaseTimeAsync(Duration leaseTime) {
+		throw unsupported("updateLeaseTimeAsync", LEASE_TIME);
+	}
+
+	@Override
+	public boolean setLeaseTimeIfNotSet(Duration leaseTime) {
+		throw unsupported("setLeaseTimeIfNotSet", LEASE_TIME);
+	}
+
+	@Override
+	public RFuture<Boolean> setLeaseTimeIfNotSetAsync(Duration leaseTime) {
+		throw unsupported("setLeaseTimeIfNotSetAsync", LEASE_TIME);
+	}
+
 	private static UnsupportedOperationException unsupported(String method, String reason) {
 		return new UnsupportedOperationException("'" + method + "' is not supported: " + reason);
 	}
@@ -373,7 +396,7 @@ final class QuorumRedissonRedLock extends RedissonRedLock {
 	}
 
 	private static long currentThread() {
-		return Thread.currentThread().getId();
+		return Thread.currentThread().threadId();
 	}
 
 	@Override

@@ -18,6 +18,7 @@ package io.github.redlock.autoconfigure;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -338,7 +339,8 @@ class RedLockPropertiesTests {
 
 	static List<Map<String, Object>> metadata(String path) throws IOException {
 		URL library = RedLockProperties.class.getProtectionDomain().getCodeSource().getLocation();
-		try (InputStream metadata = new URL(library, "META-INF/spring-configuration-metadata.json").openStream()) {
+		URL location = URI.create(library + "META-INF/spring-configuration-metadata.json").toURL();
+		try (InputStream metadata = location.openStream()) {
 			return JsonPath.read(new String(metadata.readAllBytes(), StandardCharsets.UTF_8), path);
 		}
 	}

@@ -33,6 +33,7 @@ import io.github.redlock.RedLockClient;
 import io.github.redlock.RedLockClient.LockSpec;
 import io.github.redlock.RedLockListener;
 import io.github.redlock.RedLocked;
+import io.github.redlock.RedLocked.WhenLost;
 import io.github.redlock.autoconfigure.MasterProbe;
 import io.github.redlock.autoconfigure.RedLockAutoConfiguration;
 import io.github.redlock.quorum.QuorumLocks;
@@ -505,7 +506,7 @@ class RedLockRegistryTests {
 
 	static class Job {
 
-		@RedLocked(name = "job", whenLost = RedLocked.WhenLost.INTERRUPT)
+		@RedLocked(name = "job", whenLost = WhenLost.INTERRUPT)
 		void run(Runnable work) {
 			work.run();
 		}

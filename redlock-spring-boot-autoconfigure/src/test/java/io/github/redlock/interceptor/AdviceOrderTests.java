@@ -56,6 +56,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.resilience.InvocationRejectedException;
 import org.springframework.resilience.annotation.ConcurrencyLimit;
+import org.springframework.resilience.annotation.ConcurrencyLimit.ThrottlePolicy;
 import org.springframework.resilience.annotation.EnableResilientMethods;
 import org.springframework.resilience.annotation.Retryable;
 import org.springframework.scheduling.annotation.Async;
@@ -297,7 +298,7 @@ class AdviceOrderTests {
 		}
 
 		@RedLocked(key = "#id")
-		@ConcurrencyLimit(limit = 1, policy = ConcurrencyLimit.ThrottlePolicy.REJECT)
+		@ConcurrencyLimit(limit = 1, policy = ThrottlePolicy.REJECT)
 		void limited(String id, CountDownLatch entered, CountDownLatch ended) {
 			entered.countDown();
 			try {

@@ -115,6 +115,12 @@ class RedissonRedLocksTests {
 		assertRefused((lock) -> lock.addListenerAsync(null), "'addListenerAsync'", "RedLockListener");
 		assertRefused((lock) -> lock.removeListener(1), "'removeListener'", "RedLockListener");
 		assertRefused((lock) -> lock.removeListenerAsync(1), "'removeListenerAsync'", "RedLockListener");
+		Duration time = Duration.ofSeconds(1);
+		assertRefused((lock) -> lock.updateLeaseTime(time), "'updateLeaseTime'", "Lease.holdBetween");
+		assertRefused((lock) -> lock.updateLeaseTimeAsync(time), "'updateLeaseTimeAsync'", "Lease.holdBetween");
+		assertRefused((lock) -> lock.setLeaseTimeIfNotSet(time), "'setLeaseTimeIfNotSet'", "Lease.holdBetween");
+		assertRefused((lock) -> lock.setLeaseTimeIfNotSetAsync(time), "'setLeaseTimeIfNotSetAsync'",
+				"Lease.holdBetween");
 	}
 
 	private void assertRefused(Consumer<RLock> method, String... texts) {
@@ -178,9 +184,9 @@ class RedissonRedLocksTests {
 			assertThat(lock.tryLock()).isFalse();
 			assertThat(lock.isLocked()).isTrue();
 			assertThatExceptionOfType(IllegalMonitorStateException.class).isThrownBy(lock::unlock)
-				.withMessageContainingAll(this.name, "not locked by thread-id: " + Thread.currentThread().getId());
+				.withMessageContainingAll(this.name, "not locked by thread-id: " + Thread.currentThread().threadId());
 		});
-		assertThat(lock.isHeldByThread(Thread.currentThread().getId())).isTrue();
+		assertThat(lock.isHeldByThread(Thread.currentThread().threadId())).isTrue();
 		assertThat(lock.isHeldByThreadAsync(OTHER_THREAD).get()).isFalse();
 		lock.unlock();
 		assertThatExceptionOfType(IllegalMonitorStateException.class).isThrownBy(lock::unlock);

@@ -62,6 +62,7 @@ class RedLockDockerComposeConnectionDetailsFactory
 
 		private final @Nullable SslBundle bundle;
 
+		@SuppressWarnings("removal") // Spring Boot 3 lacks ConnectionPorts.getTcp
 		private ServiceMaster(RunningService service) {
 			super(service);
 			this.name = service.name();

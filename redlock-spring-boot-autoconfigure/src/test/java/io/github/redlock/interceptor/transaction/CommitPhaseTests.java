@@ -27,6 +27,7 @@ import io.github.redlock.autoconfigure.RedLockAutoConfiguration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.EnumSource.Mode;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -153,7 +154,7 @@ class CommitPhaseTests {
 	}
 
 	@ParameterizedTest
-	@EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "BEFORE_COMMIT")
+	@EnumSource(mode = Mode.EXCLUDE, names = "BEFORE_COMMIT")
 	void aTransactionalEventListenerIsCalledAfterTheTransaction(TransactionPhase phase) {
 		this.contexts.run((context) -> {
 			context.getBean(TransactionTemplate.class).executeWithoutResult((status) -> {
