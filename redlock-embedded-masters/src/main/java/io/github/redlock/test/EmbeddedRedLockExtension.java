@@ -93,7 +93,7 @@ class EmbeddedRedLockExtension implements ParameterResolver {
 	 * @param masters the masters
 	 */
 	@SuppressWarnings("deprecation")
-	private record StoredMasters(RedisMasters masters) implements Store.CloseableResource {
+	private record StoredMasters(RedisMasters masters) implements Store.CloseableResource, AutoCloseable {
 
 		static RedisMasters get(Store store, Class<?> testClass, EmbeddedRedLock annotation) {
 			StoredMasters stored = store.getOrComputeIfAbsent(testClass,
