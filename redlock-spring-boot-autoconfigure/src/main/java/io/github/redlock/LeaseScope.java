@@ -202,7 +202,7 @@ public final class LeaseScope implements AutoCloseable {
 
 	static @Nullable Lease currentLease() {
 		LeaseScope scope = current.get();
-		return (scope != null && !scope.leases.isEmpty()) ? scope.leases.get(0) : null;
+		return (scope != null && !scope.leases.isEmpty()) ? scope.leases.getFirst() : null;
 	}
 
 	/**

@@ -54,7 +54,7 @@ final class GroupAddresses {
 					"Locks in a cluster use the database 0", "Remove the property.");
 		}
 		List<String> urls = urls(property + ".cluster.nodes", cluster.getNodes(), "node", "10.0.0.1:6379");
-		String name = StringUtils.hasText(node.getName()) ? node.getName() : "cluster@" + urls.get(0);
+		String name = StringUtils.hasText(node.getName()) ? node.getName() : "cluster@" + urls.getFirst();
 		return new MasterAddress(name, urls, Topology.CLUSTER, null, () -> credentials(node), 0,
 				MasterAddresses.tls(property, node, urls, bundles));
 	}
@@ -95,7 +95,7 @@ final class GroupAddresses {
 					"No password is set for that user",
 					"Set '" + property + ".sentinel.password' too, or remove the user name.");
 		}
-		String name = StringUtils.hasText(node.getName()) ? node.getName() : master + "@" + urls.get(0);
+		String name = StringUtils.hasText(node.getName()) ? node.getName() : master + "@" + urls.getFirst();
 		MasterCredentials ofSentinels = MasterAddresses.credentials(sentinel.getUsername(), sentinel.getPassword());
 		SentinelGroup group = new SentinelGroup(master, ofSentinels.username(), ofSentinels.password());
 		return new MasterAddress(name, urls, Topology.SENTINELS, group, () -> credentials(node), node.getDatabase(),
@@ -126,7 +126,7 @@ final class GroupAddresses {
 	}
 
 	private static String scheme(List<String> urls, String otherwise) {
-		String url = urls.isEmpty() ? otherwise : urls.get(0);
+		String url = urls.isEmpty() ? otherwise : urls.getFirst();
 		return url.substring(0, url.indexOf("://") + "://".length());
 	}
 

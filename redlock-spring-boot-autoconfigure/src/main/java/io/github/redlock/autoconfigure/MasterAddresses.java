@@ -94,7 +94,7 @@ final class MasterAddresses {
 			}
 			addresses.add(address);
 		}
-		if (addresses.size() > 1 || addresses.get(0).topology() == Topology.SERVER) {
+		if (addresses.size() > 1 || addresses.getFirst().topology() == Topology.SERVER) {
 			warnAboutCount(addresses.size());
 		}
 		return addresses;

@@ -50,7 +50,7 @@ final class MasterBundles {
 	MasterTls tls(String property, String name, List<String> urls) {
 		if (urls.stream().noneMatch(MasterAddress::isForTls)) {
 			throw new InvalidRedLockPropertyException(property, name,
-					"Its address, " + urls.get(0) + ", does not use TLS", "Use 'rediss://' in the address.");
+					"Its address, " + urls.getFirst() + ", does not use TLS", "Use 'rediss://' in the address.");
 		}
 		SslBundle bundle = bundle(property, name);
 		if (this.bundles != null) {

@@ -245,7 +245,7 @@ class ValidatedProperties {
 
 	private static Duration usableLease(String property, @Nullable Duration value) {
 		Duration lease = positive(property, value);
-		if (QuorumSettings.withoutDrift(lease).compareTo(Duration.ZERO) <= 0) {
+		if (!QuorumSettings.withoutDrift(lease).isPositive()) {
 			throw new InvalidRedLockPropertyException(property, lease,
 					"It is too short: 1 % and 2 ms of it are reserved for clock drift, and nothing would be left",
 					"Write a few seconds, such as '30s'.");
@@ -263,7 +263,7 @@ class ValidatedProperties {
 	static void check(String attribute, Duration value, Duration maxLease) {
 		Duration validity = QuorumSettings.withoutDrift(value);
 		boolean held = attribute.equals("lease") || attribute.equals("maxHold");
-		if (value.isNegative() || (held && validity.compareTo(Duration.ZERO) <= 0)) {
+		if (value.isNegative() || (held && !validity.isPositive())) {
 			throw new IllegalArgumentException("it is too short");
 		}
 		if (attribute.equals("atLeast") && value.compareTo(LockOptions.MAX_AT_LEAST) > 0) {
@@ -275,7 +275,7 @@ class ValidatedProperties {
 	}
 
 	private static Duration positive(String property, @Nullable Duration value) {
-		if (value == null || value.compareTo(Duration.ZERO) <= 0) {
+		if (value == null || !value.isPositive()) {
 			throw new InvalidRedLockPropertyException(property, value, "It is not positive",
 					"Write a duration such as '10s' or '500ms'.");
 		}

@@ -87,7 +87,7 @@ final class Fallback implements FailureHandler {
 			throw new IllegalArgumentException("ambiguous: the matching methods are "
 					+ candidates.stream().map((candidate) -> candidate.method).toList());
 		}
-		Fallback found = candidates.get(0);
+		Fallback found = candidates.getFirst();
 		if (MergedAnnotations.from(found.method, SearchStrategy.TYPE_HIERARCHY).isPresent(RedLocked.class)) {
 			throw new IllegalArgumentException("itself annotated with @RedLocked, but a fallback runs without a lock");
 		}

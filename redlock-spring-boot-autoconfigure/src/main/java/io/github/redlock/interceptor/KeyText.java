@@ -97,34 +97,21 @@ final class KeyText {
 	 */
 	String of(@Nullable Object value) {
 		Object content = withoutOptional(value);
-		if (content instanceof Enum<?> constant) {
-			return constant.name();
-		}
-		if (content instanceof Map<?, ?> map) {
-			return of(map.entrySet());
-		}
-		if (content instanceof Map.Entry<?, ?> entry) {
-			return of(entry.getKey()) + "=" + of(entry.getValue());
-		}
-		if (content instanceof Collection<?> collection) {
-			return ofElements(collection).toString();
-		}
-		if (ObjectUtils.isArray(content)) {
-			return of(Arrays.asList(ObjectUtils.toObjectArray(content)));
-		}
-		if (content instanceof Date date && !(date instanceof java.sql.Date || date instanceof java.sql.Time)) {
-			return date.toInstant().toString();
-		}
-		if (content instanceof Calendar calendar) {
-			return calendar.toInstant().toString();
-		}
-		if (content instanceof TimeZone zone) {
-			return zone.getID();
-		}
-		if (content instanceof InetAddress address) {
-			return address.getHostAddress();
-		}
-		return (content instanceof Record values) ? ofRecord(values) : ofObject(content);
+		return switch (content) {
+			case null -> ofObject(null);
+			case Enum<?> constant -> constant.name();
+			case Map<?, ?> map -> of(map.entrySet());
+			case Map.Entry<?, ?> entry -> of(entry.getKey()) + "=" + of(entry.getValue());
+			case Collection<?> collection -> ofElements(collection).toString();
+			case Object array when array.getClass().isArray() -> of(Arrays.asList(ObjectUtils.toObjectArray(array)));
+			case Date date when !(date instanceof java.sql.Date || date instanceof java.sql.Time) ->
+				date.toInstant().toString();
+			case Calendar calendar -> calendar.toInstant().toString();
+			case TimeZone zone -> zone.getID();
+			case InetAddress address -> address.getHostAddress();
+			case Record values -> ofRecord(values);
+			default -> ofObject(content);
+		};
 	}
 
 	private List<String> ofElements(Collection<?> collection) {
@@ -196,19 +183,13 @@ final class KeyText {
 	 * optional
 	 */
 	static @Nullable Object withoutOptional(@Nullable Object value) {
-		if (value instanceof Optional<?> optional) {
-			return optional.orElse(null);
-		}
-		if (value instanceof OptionalInt optional) {
-			return optional.isPresent() ? optional.getAsInt() : null;
-		}
-		if (value instanceof OptionalLong optional) {
-			return optional.isPresent() ? optional.getAsLong() : null;
-		}
-		if (value instanceof OptionalDouble optional) {
-			return optional.isPresent() ? optional.getAsDouble() : null;
-		}
-		return value;
+		return switch (value) {
+			case Optional<?> optional -> optional.orElse(null);
+			case OptionalInt optional -> optional.isPresent() ? optional.getAsInt() : null;
+			case OptionalLong optional -> optional.isPresent() ? optional.getAsLong() : null;
+			case OptionalDouble optional -> optional.isPresent() ? optional.getAsDouble() : null;
+			case null, default -> value;
+		};
 	}
 
 	private final class Converter extends StandardTypeConverter {

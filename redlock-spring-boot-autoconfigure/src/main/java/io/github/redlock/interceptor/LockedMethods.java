@@ -231,15 +231,15 @@ public class LockedMethods {
 			return found;
 		}
 		List<MergedAnnotation<RedLocked>> onInterfaces = onInterfaces(specific, targetClass);
-		if (!onInterfaces.isEmpty() && onInterfaces.get(0).getSource() instanceof Method) {
-			return onInterfaces.get(0);
+		if (!onInterfaces.isEmpty() && onInterfaces.getFirst().getSource() instanceof Method) {
+			return onInterfaces.getFirst();
 		}
 		if (!isCoveredByType(specific)) {
 			return null;
 		}
 		found = on(SearchStrategy.SUPERCLASS, specific.getDeclaringClass());
 		if (found == null && !onInterfaces.isEmpty()) {
-			found = onInterfaces.get(0);
+			found = onInterfaces.getFirst();
 		}
 		if (found == null || isFallback(specific, targetClass, found.getString("fallback"))) {
 			return null;

@@ -109,7 +109,7 @@ public class ProxiedMethodsChecker extends LockedMethodsChecker implements Smart
 		List<Method> methods = lockedMethods(type);
 		if (!methods.isEmpty()) {
 			if (isFinal(type) && proxyCreators().anyMatch((creator) -> isSubclassed(type, creator))) {
-				throw unguarded(methods.get(0), type, OVERRIDABLE);
+				throw unguarded(methods.getFirst(), type, OVERRIDABLE);
 			}
 			this.targets.put(beanName, bean);
 		}

@@ -251,7 +251,7 @@ final class ReactiveExecution implements Execution {
 				Operators.onDiscard(element, currentContext());
 				return;
 			}
-			try (LeaseScope scope = LeaseScope.openAsync(List.of(), this.callerScope)) {
+			try (LeaseScope _ = LeaseScope.openAsync(List.of(), this.callerScope)) {
 				this.caller.onNext(element);
 			}
 			catch (Throwable ex) {
@@ -318,7 +318,7 @@ final class ReactiveExecution implements Execution {
 		 */
 		private void acquire(MonoSink<Hold> sink) {
 			CompletableFuture<@Nullable Void> result;
-			try (LeaseScope scope = LeaseScope.resume(this.callerScope)) {
+			try (LeaseScope _ = LeaseScope.resume(this.callerScope)) {
 				result = this.invocation.lock().callAsync(new SkippableTask<>((lease) -> {
 					this.context = Context.of(Lease.class, lease).putNonNull(LeaseScope.class, LeaseScope.current());
 					sink.success(this);

@@ -130,7 +130,7 @@ final class StageExecution implements Execution {
 		Futures.onComplete(locked, (result, failure) -> {
 			if (failure instanceof RedLockException refusal && !invocation.isStarted() && call.handles(refusal)) {
 				// the leases of the caller also cover the fallback
-				try (LeaseScope scope = LeaseScope.openAsync(List.of(), callerScope)) {
+				try (LeaseScope _ = LeaseScope.openAsync(List.of(), callerScope)) {
 					completeWithFallback(call, refusal, outcome);
 				}
 			}

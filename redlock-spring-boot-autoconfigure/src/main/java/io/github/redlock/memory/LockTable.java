@@ -137,7 +137,7 @@ public final class LockTable {
 		if (!owns(request)) {
 			return false;
 		}
-		hold(request, Objects.requireNonNull(this.locks.get(request.keys().get(0))).instance);
+		hold(request, Objects.requireNonNull(this.locks.get(request.keys().getFirst())).instance);
 		for (String key : request.keys()) {
 			store(List.of(key), token(List.of(key)));
 		}
@@ -325,7 +325,7 @@ public final class LockTable {
 			queue(key).enter(request.process(), request.ticket(), this.clock.getAsLong());
 		}
 		if (canBeClaimed(key)) {
-			String first = queue(key).processes().get(0);
+			String first = queue(key).processes().getFirst();
 			if (!first.equals(request.process())) {
 				this.publisher.publish(key, first, 0);
 			}

@@ -105,7 +105,7 @@ final class ProcessQueue {
 				announce.accept(place.process);
 			}
 		}
-		return this.places.get(0).deadline - now;
+		return this.places.getFirst().deadline - now;
 	}
 
 	/**
@@ -113,7 +113,7 @@ final class ProcessQueue {
 	 * @param process a process that has been refused because of another key
 	 */
 	void markBlockedIfFirst(String process, long now) {
-		Place first = this.places.get(0);
+		Place first = this.places.getFirst();
 		if (first.process.equals(process)) {
 			first.blockedUntil = now + POLL_MICROS + first.reservation;
 		}
@@ -121,7 +121,7 @@ final class ProcessQueue {
 
 	// more than the whole time is left if the clock was set back
 	boolean isFirstBlocked(long now) {
-		Place first = this.places.get(0);
+		Place first = this.places.getFirst();
 		return now < first.blockedUntil && first.blockedUntil - now <= POLL_MICROS + first.reservation;
 	}
 
@@ -131,7 +131,7 @@ final class ProcessQueue {
 
 	// as a process sees it that has entered it
 	QueueState state() {
-		return new QueueState(this.places.size() - 1, this.places.get(this.places.size() - 1).ticket);
+		return new QueueState(this.places.size() - 1, this.places.getLast().ticket);
 	}
 
 	void remove(String process) {

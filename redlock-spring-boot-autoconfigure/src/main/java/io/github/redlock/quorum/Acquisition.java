@@ -336,7 +336,7 @@ final class Acquisition implements Contender.Caller {
 
 	// a cancelled caller leaves at the latest when its round ends
 	boolean isAboutToLeave() {
-		return isCancelled() || timeLeft().compareTo(Duration.ZERO) <= 0;
+		return isCancelled() || !timeLeft().isPositive();
 	}
 
 	private Duration elapsed() {

@@ -85,7 +85,7 @@ final class GuardedTask {
 			add(this.locks.acquire(this.missing, this.options));
 		}
 		Throwable failure = null;
-		try (LeaseScope scope = LeaseScope.open(this.leases)) {
+		try (LeaseScope _ = LeaseScope.open(this.leases)) {
 			return task.call();
 		}
 		catch (Throwable ex) {
@@ -109,7 +109,7 @@ final class GuardedTask {
 		}
 		finally {
 			if (!this.missing.isEmpty()) {
-				this.leases.get(0).close();
+				this.leases.getFirst().close();
 			}
 		}
 		if (lost != null) {
@@ -158,10 +158,10 @@ final class GuardedTask {
 
 	private <T extends @Nullable Object> void begin(Function<Lease, ? extends CompletionStage<T>> task,
 			CompletableFuture<T> result) {
-		HeldLease lease = this.leases.get(0);
+		HeldLease lease = this.leases.getFirst();
 		try {
 			CompletionStage<T> stage;
-			try (LeaseScope scope = LeaseScope.openAsync(this.leases, this.callerScope)) {
+			try (LeaseScope _ = LeaseScope.openAsync(this.leases, this.callerScope)) {
 				stage = Objects.requireNonNull(task.apply(lease), () -> "The task under the lock on " + lease.keys()
 						+ " must not return null instead of a CompletionStage");
 			}
@@ -204,7 +204,7 @@ final class GuardedTask {
 		if (this.missing.isEmpty()) {
 			return Futures.done();
 		}
-		HeldLease lease = this.leases.get(0);
+		HeldLease lease = this.leases.getFirst();
 		if (SkippableTask.wasSkipped(task)) {
 			lease.discard();
 			return Futures.done();

@@ -118,7 +118,7 @@ final class LeaseKeeper {
 		schedule(() -> retry(asked), retryDelay());
 		LockRequest request = this.round.request().withLease(leaseToRequest());
 		Duration validity = this.quorum.settings().validityOf(request.lease());
-		if (this.stopped || validity.compareTo(Duration.ZERO) <= 0) {
+		if (this.stopped || !validity.isPositive()) {
 			return CompletableFuture.completedFuture(false);
 		}
 		this.round.markRenewed();
@@ -255,7 +255,7 @@ final class LeaseKeeper {
 
 	private void repair(Master master, Duration pause) {
 		Duration requested = leaseToRequest();
-		if (this.stopped || requested.compareTo(Duration.ZERO) <= 0) {
+		if (this.stopped || !requested.isPositive()) {
 			return;
 		}
 		this.round.repair(master, requested).thenAccept((reply) -> {
@@ -331,7 +331,7 @@ final class LeaseKeeper {
 	}
 
 	private CompletableFuture<Void> retainPassOnOrRelease(Duration minimum) {
-		if (minimum.compareTo(Duration.ZERO) > 0) {
+		if (minimum.isPositive()) {
 			retainFor(minimum);
 			return Futures.done();
 		}

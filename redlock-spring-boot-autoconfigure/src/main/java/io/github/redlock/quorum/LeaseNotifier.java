@@ -74,7 +74,7 @@ final class LeaseNotifier {
 		boolean delivered = lease.deliver(reported);
 		if (delivered && reported) {
 			// a listener that requests the same lock must not wait for its own thread
-			try (LeaseScope scope = LeaseScope.open(lease)) {
+			try (LeaseScope _ = LeaseScope.open(lease)) {
 				notifyListeners((listener) -> listener.acquired(lease));
 			}
 		}

@@ -101,7 +101,7 @@ final class LockFailures {
 	 * Report that other callers of this process are still ahead.
 	 */
 	static LockBusyException busyHere(List<String> keys, Duration waited, AcquisitionContext context) {
-		String longestHeld = keys.get(0);
+		String longestHeld = keys.getFirst();
 		Duration remaining = null;
 		for (String key : keys) {
 			Duration left = context.remainingOfLeaseOn(List.of(key));

@@ -129,7 +129,7 @@ public record LockOptions(Duration lease, Duration waitFor, boolean renew, Durat
 	}
 
 	private static void requireValidity(String name, Duration value) {
-		if (QuorumSettings.withoutDrift(value).compareTo(Duration.ZERO) <= 0) {
+		if (!QuorumSettings.withoutDrift(value).isPositive()) {
 			throw new IllegalArgumentException(
 					("'%s' of %s is too short: 1 %% and 2 ms of it are reserved for clock drift, "
 							+ "so nothing would be left; use a few seconds")

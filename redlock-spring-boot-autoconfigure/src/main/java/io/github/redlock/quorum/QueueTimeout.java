@@ -72,7 +72,7 @@ final class QueueTimeout {
 	}
 
 	void begin(Duration timeLeft) {
-		if (timeLeft.compareTo(Duration.ZERO) > 0) {
+		if (timeLeft.isPositive()) {
 			schedule(this::beginGracePeriod, timeLeft);
 		}
 		else {

@@ -17,8 +17,6 @@
 package io.github.redlock.quorum;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -91,7 +89,7 @@ public final class QuorumLocks implements AutoCloseable {
 	public QuorumLocks(List<? extends LockNode> nodes, QuorumSettings settings, Clocks clocks, EventLoop loop,
 			RandomGenerator random, CallbackExecutor callbacks, Iterable<? extends RedLockListener> listeners,
 			QuorumObserver observer) {
-		this(Quorum.of(nodes, settings, clocks, loop, observer), nodes.get(0).instanceName(), random, callbacks,
+		this(Quorum.of(nodes, settings, clocks, loop, observer), nodes.getFirst().instanceName(), random, callbacks,
 				listeners, observer);
 	}
 
@@ -368,10 +366,8 @@ public final class QuorumLocks implements AutoCloseable {
 
 	private void stopAcquiring() {
 		this.watch.close();
-		List<Acquisition> callers = new ArrayList<>(this.context.callers().all().toList());
 		// back to front, since a caller begins a round when the one before it leaves
-		Collections.reverse(callers);
-		callers.forEach(QuorumLocks::shutDown);
+		this.context.callers().all().toList().reversed().forEach(QuorumLocks::shutDown);
 	}
 
 	private CompletableFuture<Void> afterReleases(Runnable task) {

@@ -89,7 +89,7 @@ final class CurrentAddresses implements AddressResolverGroupFactory, HostsFileEn
 
 	private static @Nullable InetAddress first(Map<String, List<InetAddress>> entries, String host) {
 		List<InetAddress> addresses = entries.getOrDefault(host.toLowerCase(Locale.ENGLISH), List.of());
-		return addresses.isEmpty() ? null : addresses.get(0);
+		return addresses.isEmpty() ? null : addresses.getFirst();
 	}
 
 }

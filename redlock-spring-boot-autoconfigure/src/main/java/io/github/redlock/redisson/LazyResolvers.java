@@ -128,7 +128,7 @@ final class LazyResolvers implements AddressResolverGroupFactory {
 			Promise<List<InetSocketAddress>> all = executor().newPromise();
 			all.addListener((done) -> {
 				if (done.isSuccess()) {
-					promise.trySuccess(all.getNow().get(0));
+					promise.trySuccess(all.getNow().getFirst());
 				}
 				else {
 					promise.tryFailure(done.cause());

@@ -545,7 +545,7 @@ final class MasterConnection {
 	 */
 	String describe(Throwable failure) {
 		Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
-		boolean tls = MasterAddress.isForTls(this.address.urls().get(0));
+		boolean tls = MasterAddress.isForTls(this.address.urls().getFirst());
 		if (cause instanceof TimeoutException) {
 			return "no usable answer in time; perhaps the server hangs, is loading its data or running a long script"
 					+ (tls ? ", or does not support TLS on this port" : "");

@@ -332,8 +332,8 @@ final class RedissonLockNode implements LockNode {
 	private void send(ScriptCall call, long time) {
 		List<String> scriptKeys = call.locks(this.keys);
 		if (call.requiresVote()) {
-			scriptKeys.add(this.membership.get(0));
-			scriptKeys.add(this.membership.get(this.membership.size() - 1));
+			scriptKeys.add(this.membership.getFirst());
+			scriptKeys.add(this.membership.getLast());
 		}
 		List<String> arguments = call.onlyReleases() ? List.of(call.encode())
 				: List.of(call.encode(), this.instanceName, votingArgument(time));

@@ -180,7 +180,7 @@ public final class RedissonMasters implements Masters {
 			config.setCredentialsResolver((server) -> currentCredentials(address));
 		}
 		SingleServerConfig server = config.useSingleServer();
-		server.setAddress(address.urls().get(0));
+		server.setAddress(address.urls().getFirst());
 		server.setDatabase(address.database());
 		server.setConnectionPoolSize(1);
 		server.setConnectionMinimumIdleSize(1);

@@ -180,7 +180,7 @@ final class ScriptCall {
 		}
 
 		boolean isByReplica() {
-			String last = this.replies.get(this.replies.size() - 1);
+			String last = this.replies.getLast();
 			return last.startsWith("!") && last.contains("READONLY");
 		}
 

@@ -63,18 +63,13 @@ public class DefaultAcquireObservationConvention implements AcquireObservationCo
 		if (context.getLease() != null) {
 			return "acquired";
 		}
-		Throwable failure = context.getError();
-		return (failure != null) ? outcome(failure) : KeyValue.NONE_VALUE;
-	}
-
-	private static String outcome(Throwable failure) {
-		if (failure instanceof LockBusyException) {
-			return "busy";
-		}
-		if (failure instanceof QuorumUnavailableException) {
-			return "no_quorum";
-		}
-		return (failure instanceof CancellationException) ? "cancelled" : "failed";
+		return switch (context.getError()) {
+			case null -> KeyValue.NONE_VALUE;
+			case LockBusyException _ -> "busy";
+			case QuorumUnavailableException _ -> "no_quorum";
+			case CancellationException _ -> "cancelled";
+			default -> "failed";
+		};
 	}
 
 	@Override

@@ -111,7 +111,7 @@ public final class CommitGuard implements TransactionExecutionListener {
 	public void beforeBegin(TransactionExecution transaction) {
 		LeaseScope scope = nextScope.get();
 		forgetScope();
-		try (LeaseScope resumed = (scope != null) ? LeaseScope.resume(scope) : null) {
+		try (LeaseScope _ = (scope != null) ? LeaseScope.resume(scope) : null) {
 			recordLeases(transaction);
 		}
 	}

@@ -92,7 +92,7 @@ public record LockRequest(List<String> keys, String owner, Duration lease, long 
 	 * requested it; from a millisecond to about a minute
 	 */
 	public static String processName(int random, Duration reservation) {
-		long millis = Math.max(1, Math.min(reservation.toMillis(), Character.MAX_VALUE));
+		long millis = Math.clamp(reservation.toMillis(), 1, Character.MAX_VALUE);
 		return HexFormat.of().toHexDigits(random) + HexFormat.of().toHexDigits((short) millis);
 	}
 

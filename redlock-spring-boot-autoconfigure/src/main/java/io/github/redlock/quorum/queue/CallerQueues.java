@@ -117,7 +117,7 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 	 * @return the next caller if it requests the same keys, or else {@code null}
 	 */
 	public @Nullable C successor(C caller) {
-		C next = at(caller.keys().get(0), 1);
+		C next = at(caller.keys().getFirst(), 1);
 		for (String key : caller.keys()) {
 			if (at(key, 0) != caller || at(key, 1) != next) {
 				return null;

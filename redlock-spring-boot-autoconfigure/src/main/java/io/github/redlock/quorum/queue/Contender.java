@@ -106,7 +106,7 @@ public final class Contender {
 	}
 
 	private void requestPermitAfter(Duration delay) {
-		if (delay.compareTo(Duration.ZERO) > 0) {
+		if (delay.isPositive()) {
 			this.timer = this.quorum.loop().scheduleForCaller(step(this::requestPermit), delay);
 		}
 		else {
@@ -213,7 +213,7 @@ public final class Contender {
 		}
 		this.sharedResult.set(lost);
 		Duration timeLeft = this.caller.timeLeft();
-		if (lost.verdict() == Verdict.BUSY && timeLeft.compareTo(Duration.ZERO) <= 0) {
+		if (lost.verdict() == Verdict.BUSY && !timeLeft.isPositive()) {
 			// a missing reply may confirm the holder, which makes extra rounds pointless;
 			// after a split vote, the next round waits longer for replies instead
 			lost.holderSettled().thenRun(step(() -> retryOrGiveUp(lost, timeLeft)));

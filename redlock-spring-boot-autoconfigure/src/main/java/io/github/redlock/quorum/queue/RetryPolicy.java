@@ -75,7 +75,7 @@ final class RetryPolicy {
 	@Nullable Duration nextDelay(LostRound lost, Duration timeLeft) {
 		this.splits = (lost.verdict() == Verdict.SPLIT) ? this.splits + 1 : 0;
 		this.failures = lost.verdict().isContended() ? 0 : this.failures + 1;
-		if (timeLeft.compareTo(Duration.ZERO) > 0) {
+		if (timeLeft.isPositive()) {
 			return Durations.min(delayAfter(lost), timeLeft);
 		}
 		if (this.extraRounds == null) {

@@ -131,7 +131,7 @@ final class RetryTrigger {
 	}
 
 	private Timer.Cancellable fireAfter(Duration delay) {
-		if (delay.compareTo(Duration.ZERO) > 0) {
+		if (delay.isPositive()) {
 			return this.quorum.loop().scheduleForCaller(this::fire, delay);
 		}
 		fire();

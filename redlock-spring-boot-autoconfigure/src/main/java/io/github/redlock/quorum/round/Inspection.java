@@ -177,13 +177,12 @@ public final class Inspection {
 	}
 
 	private static Condition condition(Master master, AcquireReply reply) {
-		if (reply instanceof Unknown unknown) {
-			return unknown.condition();
-		}
-		if (reply instanceof NotAsked) {
-			return master.isUnreachable() ? Condition.UNREACHABLE : Condition.HUNG;
-		}
-		return (reply instanceof Granted || reply instanceof Busy) ? Condition.UP : Condition.RECOVERING;
+		return switch (reply) {
+			case Granted _, Busy _ -> Condition.UP;
+			case Unknown unknown -> unknown.condition();
+			case NotAsked _ -> master.isUnreachable() ? Condition.UNREACHABLE : Condition.HUNG;
+			default -> Condition.RECOVERING;
+		};
 	}
 
 	/**

@@ -123,8 +123,7 @@ public record Quorum(List<Master> masters, int majority, QuorumSettings settings
 	 */
 	public Duration clockDifference() {
 		List<Long> times = times(this.clocks.nanoTime());
-		return times.isEmpty() ? Duration.ZERO
-				: Duration.of(times.get(times.size() - 1) - times.get(0), ChronoUnit.MICROS);
+		return times.isEmpty() ? Duration.ZERO : Duration.of(times.getLast() - times.getFirst(), ChronoUnit.MICROS);
 	}
 
 	/**

@@ -184,7 +184,7 @@ public final class Round {
 	private void awaitLateRepliesOrLose() {
 		int expected = (int) this.claims.stream().filter(Claim::expectsReply).count();
 		Duration left = this.replies.canReachQuorumWith(expected) ? this.lateTimeout.minus(age()) : Duration.ZERO;
-		if (left.compareTo(Duration.ZERO) > 0) {
+		if (left.isPositive()) {
 			// no callback reports that a request is lost, so this checks regularly
 			whileVotingAfter(Durations.min(left, this.quorum.nodeTimeout()), this::assess);
 			this.overdue.complete(lostBecause(Verdict.NO_QUORUM));

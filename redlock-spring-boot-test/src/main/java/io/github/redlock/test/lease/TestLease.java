@@ -148,7 +148,7 @@ public final class TestLease implements Lease {
 			throw new IllegalStateException("The lease on " + this.keys + " is closed; create another");
 		}
 		Throwable failure = null;
-		try (LeaseScope scope = LeaseScope.open(this)) {
+		try (LeaseScope _ = LeaseScope.open(this)) {
 			return task.call();
 		}
 		catch (Throwable ex) {
