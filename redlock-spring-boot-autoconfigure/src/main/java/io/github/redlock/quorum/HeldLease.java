@@ -18,13 +18,20 @@ package io.github.redlock.quorum;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 import io.github.redlock.Lease;
 import io.github.redlock.LeaseLostException;
 import io.github.redlock.RedLockException;
+import io.github.redlock.quorum.LeaseState.Delivery;
+import io.github.redlock.quorum.LeaseState.Phase;
 import io.github.redlock.quorum.round.Grant;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.Round;
@@ -36,29 +43,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A lease that this process holds, from a won {@link Round} until it is closed or lost.
- * Thread-safe, since it belongs to the caller: neither {@link #isValid()} nor the report
- * of a loss depends on the event loop. Its {@link LeaseKeeper} talks to the masters.
+ * Thread-safe and lock-free, since it belongs to the caller: neither {@link #isValid()}
+ * nor the report of a loss depends on the event loop. Its {@link LeaseKeeper} talks to
+ * the masters.
  */
 final class HeldLease implements Lease {
 
-	private enum State {
-
-		HELD,
-
-		/** Closed while it was valid. */
-		CLOSED,
-
-		/**
-		 * Ended early. The masters that still have the lock keep it until this lease is
-		 * closed, has reached {@code maxHold} or has expired there, since its holder may
-		 * still be working. After a shutdown, closing it releases nothing.
-		 */
-		LOST
-
-	}
-
 	/** Limits how late a step of the clock or a suspended machine is noticed. */
 	private static final Duration MAX_CHECK_DELAY = Duration.ofSeconds(1);
+
+	private static final AtomicLong sequence = new AtomicLong();
+
+	private final long id = sequence.incrementAndGet();
 
 	private final Quorum quorum;
 
@@ -66,40 +62,31 @@ final class HeldLease implements Lease {
 
 	private final LeaseKeeper keeper;
 
-	private final List<Runnable> lossActions = new CopyOnWriteArrayList<>();
+	private final LeaseState state;
+
+	private final AtomicReference<Timer.Cancellable> nextCheck = new AtomicReference<>(Timer.Cancellable.NONE);
+
+	/** Whoever removes an action after a loss runs it. */
+	private final Queue<Runnable> lossActions = new ConcurrentLinkedQueue<>();
 
 	/** Completes when the callbacks for a loss have run, or when this lease is closed. */
 	private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
 	private volatile QuorumObserver.Holding observation = QuorumObserver.Holding.NONE;
 
-	// the monitor of the lease guards the writes of all further fields
-	private volatile State state = State.HELD;
-
-	private volatile LockOptions options;
-
-	private volatile Grant grant;
-
-	private volatile boolean delivered;
-
-	private volatile boolean reported;
-
 	private volatile boolean shutDown;
-
-	private Timer.Cancellable nextCheck = Timer.Cancellable.NONE;
 
 	HeldLease(AcquisitionContext context, Grant grant, LockOptions options, Acquisition caller) {
 		this.quorum = context.quorum();
 		this.notifier = context.notifier();
-		this.grant = grant;
-		this.options = options;
+		this.state = new LeaseState(this.quorum.clocks(), grant, options);
 		this.keeper = new LeaseKeeper(this.quorum, grant.round(), this, caller);
 	}
 
 	void begin(QuorumObserver.Holding observation) {
 		this.observation = observation;
 		this.notifier.begun(this);
-		setGrantAndScheduleCheck(this.grant);
+		scheduleCheck();
 		this.keeper.begin();
 	}
 
@@ -108,64 +95,65 @@ final class HeldLease implements Lease {
 	 * @param reported whether listeners are notified of its acquisition and release
 	 * @return {@code false} if it has already ended, or the shutdown has begun
 	 */
-	synchronized boolean deliver(boolean reported) {
-		this.delivered = isValid() && !this.shutDown;
-		this.reported = this.delivered && reported;
-		return this.delivered;
+	boolean deliver(boolean reported) {
+		this.state.settleDelivery(reported ? Delivery.REPORTED : Delivery.UNREPORTED);
+		return isDelivered();
 	}
 
 	boolean isDelivered() {
-		return this.delivered;
+		return this.state.delivery() == Delivery.UNREPORTED || isReported();
 	}
 
 	boolean isReported() {
-		return this.reported;
+		return this.state.delivery() == Delivery.REPORTED;
+	}
+
+	long id() {
+		return this.id;
 	}
 
 	@Override
 	public List<String> keys() {
-		return this.grant.round().request().keys();
+		return grant().round().request().keys();
 	}
 
 	@Override
 	public @Nullable String name() {
-		return this.options.name();
+		return options().name();
 	}
 
 	@Override
 	public long token() {
-		return this.grant.token();
+		return grant().token();
 	}
 
 	Grant grant() {
-		return this.grant;
+		return this.state.grant();
 	}
 
 	LockOptions options() {
-		return this.options;
+		return this.state.options();
 	}
 
 	/**
 	 * Return the time since the round was won, or since the lock was passed on.
 	 */
 	Duration age() {
-		return this.grant.start().until(this.quorum.clocks().now());
+		return grant().start().until(this.quorum.clocks().now());
 	}
 
 	// unlike the age, it never runs ahead
 	Duration heldByMonotonicClock() {
-		return Duration.ofNanos(this.quorum.clocks().nanoTime() - this.grant.start().nanos());
+		return Duration.ofNanos(this.quorum.clocks().nanoTime() - grant().start().nanos());
 	}
 
-	// synchronized, so that no renewal extends a lease that was found to have expired
 	@Override
-	public synchronized Duration remaining() {
-		return (this.state == State.HELD) ? Durations.max(Duration.ZERO, remainingEvenIfClosed()) : Duration.ZERO;
+	public Duration remaining() {
+		return this.state.remaining();
 	}
 
-	synchronized Duration remainingEvenIfClosed() {
-		Moment now = this.quorum.clocks().now();
-		return this.options.limitToMaxHold(this.grant.remainingAt(now), this.grant.start().until(now));
+	Duration remainingEvenIfClosed() {
+		return this.state.remainingEvenIfClosed();
 	}
 
 	@Override
@@ -175,31 +163,24 @@ final class HeldLease implements Lease {
 
 	@Override
 	public boolean isLost() {
-		return !isValid() && this.state != State.CLOSED;
+		return !isValid() && this.state.phase() != Phase.CLOSED;
 	}
 
 	@Override
 	public void renew(Duration lease) {
-		synchronized (this) {
-			LockOptions changed = this.options.withLease(lease).requireWithin(this.quorum.settings().maxLease());
-			// atLeast may still retain the lock of a closed lease
-			if (isValid()) {
-				this.options = changed;
-			}
-		}
+		// not once it is closed, since atLeast may still retain the lock
+		this.state
+			.changeOptions((options) -> options.withLease(lease).requireWithin(this.quorum.settings().maxLease()));
 		renew();
 	}
 
 	@Override
 	public void holdBetween(Duration atLeast, Duration atMost) {
 		LockOptions.requireRequestedHold(atLeast, atMost);
-		synchronized (this) {
-			// the age is read last, so it is not smaller
-			LockOptions changed = this.options.withHoldFromNow(atLeast, atMost, heldByMonotonicClock(), age());
-			if (isValid()) {
-				this.options = changed;
-				setGrantAndScheduleCheck(this.grant);
-			}
+		// the age is read last, so it is not smaller
+		if (this.state
+			.changeOptions((options) -> options.withHoldFromNow(atLeast, atMost, heldByMonotonicClock(), age()))) {
+			scheduleCheck();
 		}
 		renew();
 	}
@@ -224,12 +205,10 @@ final class HeldLease implements Lease {
 	 * Extend the validity after a renewal, unless it lasts longer or has ended.
 	 */
 	void extendValidity(Moment asked, Duration validity) {
-		synchronized (this) {
-			Grant extended = this.grant.withValidity(asked, validity);
-			Moment now = this.quorum.clocks().now();
-			if (isValid() && extended.remainingAt(now).compareTo(this.grant.remainingAt(now)) > 0) {
-				setGrantAndScheduleCheck(extended);
-			}
+		Grant extended = grant().withValidity(asked, validity);
+		Moment now = this.quorum.clocks().now();
+		if (extended.remainingAt(now).compareTo(grant().remainingAt(now)) > 0 && this.state.extend(extended)) {
+			scheduleCheck();
 		}
 		if (!isValid()) {
 			expire();
@@ -237,27 +216,31 @@ final class HeldLease implements Lease {
 	}
 
 	void recordRenewal(boolean succeeded) {
-		if (this.state == State.HELD) {
+		if (!hasEnded()) {
 			this.observation.renewed(succeeded);
 		}
 	}
 
-	private synchronized void setGrantAndScheduleCheck(Grant grant) {
-		this.grant = grant;
-		Timer.Cancellable former = this.nextCheck;
+	private void scheduleCheck() {
+		Timer.Cancellable former = Objects.requireNonNull(this.nextCheck.get());
 		// after half of the lease, a renewal is late
-		Duration delay = Durations.min(Durations.divide(this.options.lease(), 2), MAX_CHECK_DELAY);
-		this.nextCheck = this.quorum.loop()
+		Duration delay = Durations.min(Durations.divide(options().lease(), 2), MAX_CHECK_DELAY);
+		Timer.Cancellable check = this.quorum.loop()
 			.independentTimer()
 			.schedule(this::checkExpiry, Durations.min(remaining(), delay));
-		former.cancel();
+		if (this.nextCheck.compareAndSet(former, check)) {
+			former.cancel();
+		}
+		else {
+			// either this check or that of another thread may have missed a change
+			check.cancel();
+			scheduleCheck();
+		}
 	}
 
 	private void checkExpiry() {
-		synchronized (this) {
-			if (isValid()) {
-				setGrantAndScheduleCheck(this.grant);
-			}
+		if (isValid()) {
+			scheduleCheck();
 		}
 		Duration left = remaining();
 		if (left.isZero()) {
@@ -269,7 +252,7 @@ final class HeldLease implements Lease {
 	}
 
 	private void expire() {
-		boolean held = (this.state == State.HELD);
+		boolean held = !hasEnded();
 		lose();
 		// if the maximum was shortened, the masters would keep the lock for longer
 		if (held && this.keeper.hasReachedMaxHold()) {
@@ -281,29 +264,33 @@ final class HeldLease implements Lease {
 	 * Mark this lease as lost and report the loss, unless it has already ended.
 	 */
 	void lose() {
-		if (end(State.LOST)) {
+		if (end(Phase.LOST)) {
 			this.quorum.loop().execute(this.keeper::lost);
-			this.notifier.lost(this, this.lossActions).thenRun(() -> this.ended.complete(null));
+			List<Runnable> actions = Stream.generate(this.lossActions::poll).takeWhile(Objects::nonNull).toList();
+			this.notifier.lost(this, actions).thenRun(() -> this.ended.complete(null));
 			this.observation.ended(true);
 		}
 	}
 
-	private synchronized boolean end(State end) {
-		boolean held = (this.state == State.HELD);
-		this.state = held ? end : this.state;
-		this.nextCheck.cancel();
-		return held;
+	private boolean end(Phase end) {
+		boolean endedNow = this.state.end(end);
+		Objects.requireNonNull(this.nextCheck.get()).cancel();
+		return endedNow;
+	}
+
+	private boolean hasEnded() {
+		return this.state.phase().hasEnded();
 	}
 
 	@Override
 	public void onLost(Runnable action) {
-		synchronized (this) {
-			if (this.state == State.HELD) {
-				this.lossActions.add(action);
+		if (!hasEnded()) {
+			this.lossActions.add(action);
+			if (!hasEnded() || !this.lossActions.remove(action)) {
 				return;
 			}
 		}
-		if (this.state == State.LOST) {
+		if (this.state.phase() == Phase.LOST) {
 			LeaseNotifier.run(action, this);
 		}
 	}
@@ -314,8 +301,8 @@ final class HeldLease implements Lease {
 	}
 
 	@Override
-	public synchronized void deferRelease(CompletionStage<?> work) {
-		if (this.state != State.CLOSED) {
+	public void deferRelease(CompletionStage<?> work) {
+		if (this.state.phase() != Phase.CLOSED) {
 			this.keeper.deferRelease(work);
 		}
 	}
@@ -341,16 +328,16 @@ final class HeldLease implements Lease {
 
 	// unlike closeAsync, the future completes on the event loop
 	CompletableFuture<Void> beginClose() {
-		return beginClose(this.delivered);
+		return beginClose(isDelivered());
 	}
 
 	private CompletableFuture<Void> beginClose(boolean used) {
 		if (!isValid()) {
 			lose();
 		}
-		if (!end(State.CLOSED)) {
-			boolean leftToExpire = this.shutDown && this.delivered;
-			return (this.state == State.LOST && !leftToExpire) ? release(used) : Futures.done();
+		if (!end(Phase.CLOSED)) {
+			boolean leftToExpire = this.shutDown && isDelivered();
+			return (this.state.phase() == Phase.LOST && !leftToExpire) ? release(used) : Futures.done();
 		}
 		try {
 			return release(used);
@@ -363,7 +350,7 @@ final class HeldLease implements Lease {
 	}
 
 	private CompletableFuture<Void> release(boolean used) {
-		Duration minimum = used ? this.options.atLeast().minus(heldByMonotonicClock()) : Duration.ZERO;
+		Duration minimum = used ? options().atLeast().minus(heldByMonotonicClock()) : Duration.ZERO;
 		return this.keeper.release(minimum);
 	}
 
@@ -372,10 +359,9 @@ final class HeldLease implements Lease {
 	 * shutting down. If it is lost from now on, its lock expires on the masters.
 	 */
 	void beginShutdown() {
-		synchronized (this) {
-			this.shutDown = true;
-		}
-		if (!this.delivered) {
+		this.shutDown = true;
+		this.state.settleDelivery(Delivery.REFUSED);
+		if (!isDelivered()) {
 			discard();
 		}
 	}
@@ -389,12 +375,12 @@ final class HeldLease implements Lease {
 	}
 
 	LeaseLostException lostException() {
-		return (this.state == State.CLOSED) ? LockFailures.released(keys()) : LockFailures.lost(keys(), age());
+		return (this.state.phase() == Phase.CLOSED) ? LockFailures.released(keys()) : LockFailures.lost(keys(), age());
 	}
 
 	@Override
 	public String toString() {
-		return "Lease on " + keys() + " with token " + token() + " (" + this.state + ")";
+		return "Lease on " + keys() + " with token " + token() + " (" + this.state.phase() + ")";
 	}
 
 }

@@ -79,7 +79,7 @@ final class LeaseKeeper {
 
 	private boolean stopped;
 
-	/** What the release waits for. The monitor of the lease guards the writes. */
+	/** What the release waits for. Only callers write it, synchronized on this. */
 	private volatile CompletableFuture<Void> pendingWork = Futures.done();
 
 	private @Nullable CompletableFuture<Void> released;
@@ -285,8 +285,8 @@ final class LeaseKeeper {
 		this.caller.leaveLocalQueues();
 	}
 
-	// runs on any thread
-	void deferRelease(CompletionStage<?> work) {
+	// runs on the thread of a caller
+	synchronized void deferRelease(CompletionStage<?> work) {
 		this.pendingWork = this.pendingWork.runAfterBoth(work.handle((result, failure) -> null), () -> {
 		});
 	}

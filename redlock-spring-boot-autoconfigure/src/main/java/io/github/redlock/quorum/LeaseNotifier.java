@@ -19,10 +19,11 @@ package io.github.redlock.quorum;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 
 import io.github.redlock.LeaseScope;
@@ -44,7 +45,8 @@ final class LeaseNotifier {
 	/** Set while the current thread notifies listeners. */
 	private static final ThreadLocal<@Nullable Boolean> notifying = new ThreadLocal<>();
 
-	private final Set<HeldLease> held = ConcurrentHashMap.newKeySet();
+	/** Lock-free, unlike a hash set. */
+	private final Set<HeldLease> held = new ConcurrentSkipListSet<>(Comparator.comparingLong(HeldLease::id));
 
 	private final CallbackExecutor callbacks;
 

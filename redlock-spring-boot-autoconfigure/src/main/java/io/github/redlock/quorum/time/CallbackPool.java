@@ -19,7 +19,7 @@ package io.github.redlock.quorum.time;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.RejectedExecutionHandler;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
@@ -35,6 +35,9 @@ import io.github.redlock.support.Futures;
  * Helper threads start these threads. {@link Thread#start()} blocks until the new thread
  * is running, which takes milliseconds on a busy machine. A burst of callbacks would
  * otherwise keep the event loop or the timer from renewing leases.
+ * <p>
+ * All of them are platform threads. Virtual ones would not run while the application
+ * keeps all carriers busy, so it would learn of no loss.
  */
 public final class CallbackPool implements CallbackExecutor {
 
@@ -64,7 +67,7 @@ public final class CallbackPool implements CallbackExecutor {
 
 	private static ThreadPoolExecutor helper(ThreadFactory threads) {
 		ThreadPoolExecutor helper = new ThreadPoolExecutor(1, 1, IDLE_SECONDS, TimeUnit.SECONDS,
-				new LinkedBlockingQueue<>(), threads, RUN_ON_CALLER);
+				new LinkedTransferQueue<>(), threads, RUN_ON_CALLER);
 		helper.allowCoreThreadTimeOut(true);
 		return helper;
 	}

@@ -16,12 +16,16 @@
 
 package io.github.redlock.quorum.time;
 
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+
 /**
  * Measures elapsed time, including suspensions of the machine. The monotonic clock misses
  * them, so each {@link Moment} also records what the wall clock and the clocks of the
  * masters have gained on it. The latter is known only once a majority has answered. Gains
  * are never taken back: what has expired by one reading has expired by all later ones,
- * even if a clock is set back. Thread-safe.
+ * even if a clock is set back. Thread-safe and lock-free.
  */
 public final class SteadyClocks implements Clocks {
 
@@ -30,18 +34,13 @@ public final class SteadyClocks implements Clocks {
 
 	private final Clocks clocks;
 
-	/** The wall clock less the monotonic clock, in nanoseconds. Guarded by this. */
-	private long offset;
+	private final AtomicReference<WallClock> wallClock;
 
-	/** Guarded by this. */
-	private long wallGain;
-
-	/** Guarded by this. */
-	private long masterGain;
+	private final AtomicLong masterGain = new AtomicLong();
 
 	public SteadyClocks(Clocks clocks) {
 		this.clocks = clocks;
-		this.offset = clocks.wallMicros() * 1000 - clocks.nanoTime();
+		this.wallClock = new AtomicReference<>(new WallClock(clocks.wallMicros() * 1000 - clocks.nanoTime(), 0));
 	}
 
 	@Override
@@ -61,25 +60,41 @@ public final class SteadyClocks implements Clocks {
 	 * Count time that the clocks of the masters have gained. Only they run while a
 	 * virtual machine is paused.
 	 */
-	public synchronized void addMasterGain(long micros) {
-		this.masterGain += micros * 1000;
+	public void addMasterGain(long micros) {
+		this.masterGain.addAndGet(micros * 1000);
 	}
 
-	public synchronized Moment now() {
-		// the two readings bound the offset, even if this process pauses in between
-		long before = nanoTime();
-		long wall = wallMicros() * 1000;
-		long after = nanoTime();
-		long gain = wall - after - this.offset;
-		if (gain > 0) {
-			this.wallGain += gain;
-			this.offset += gain;
+	public Moment now() {
+		while (true) {
+			WallClock known = Objects.requireNonNull(this.wallClock.get());
+			// the two readings bound the offset, even if this process pauses in between
+			long before = nanoTime();
+			long wall = wallMicros() * 1000;
+			long after = nanoTime();
+			WallClock updated = known.withOffsetBetween(wall - after, wall - before);
+			if (this.wallClock.compareAndSet(known, updated)) {
+				return new Moment(after, updated.gain, this.masterGain.get());
+			}
 		}
-		else if (wall - before - this.offset < -MAX_LAG_NANOS) {
-			// it was set back, which must not hide the next suspension
-			this.offset = wall - after;
+	}
+
+	/**
+	 * The wall clock compared with the monotonic clock.
+	 *
+	 * @param offset the former less the latter, in nanoseconds
+	 * @param gain the sum of all increases of the offset
+	 */
+	private record WallClock(long offset, long gain) {
+
+		WallClock withOffsetBetween(long min, long max) {
+			long increase = min - this.offset;
+			if (increase > 0) {
+				return new WallClock(min, this.gain + increase);
+			}
+			// if it was set back, that must not hide the next suspension
+			return (max - this.offset < -MAX_LAG_NANOS) ? new WallClock(min, this.gain) : this;
 		}
-		return new Moment(after, this.wallGain, this.masterGain);
+
 	}
 
 }

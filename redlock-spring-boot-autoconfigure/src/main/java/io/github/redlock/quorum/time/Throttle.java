@@ -17,15 +17,20 @@
 package io.github.redlock.quorum.time;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 
 import org.jspecify.annotations.Nullable;
 
 /**
  * Limits how many tasks of callers and releases wait in an {@link EventLoop}, so that a
  * burst of them delays neither renewals nor replies. Below the limit, tasks pass in their
- * order. Further ones wait here, and releases are admitted first. Thread-safe.
+ * order. Further ones wait here, and releases are admitted first. Thread-safe and
+ * lock-free.
  */
 final class Throttle {
 
@@ -35,15 +40,17 @@ final class Throttle {
 	 */
 	private static final int MAX_ADMITTED = 4;
 
+	/** Linked in advance, since it is needed after a stack overflow. */
+	private static final UnaryOperator<State> FREE_PLACE = State::freePlace;
+
 	private final Executor loop;
 
-	// this and all further fields are guarded by this
+	private final AtomicReference<State> state = new AtomicReference<>(new State(0, null));
+
+	// only the loop uses these two queues
 	private final Queue<Runnable> releases = new ArrayDeque<>();
 
 	private final Queue<Runnable> callers = new ArrayDeque<>();
-
-	/** The number of tasks that were passed to the loop and have not begun. */
-	private int admitted;
 
 	Throttle(Executor loop) {
 		this.loop = loop;
@@ -57,45 +64,78 @@ final class Throttle {
 		execute(task, this.callers);
 	}
 
-	private void execute(Runnable task, Queue<Runnable> waiting) {
-		synchronized (this) {
-			if (this.admitted == MAX_ADMITTED) {
-				waiting.add(task);
-				return;
-			}
-			this.admitted++;
+	private void execute(Runnable task, Queue<Runnable> queue) {
+		State before = this.state.getAndUpdate((state) -> state.isFull() ? state.push(task, queue) : state.takePlace());
+		if (!before.isFull()) {
+			admit(task);
 		}
-		admit(task);
 	}
 
 	private void admit(Runnable task) {
 		try {
-			this.loop.execute(() -> admitNextAndRun(task));
+			this.loop.execute(() -> {
+				admitNextOrFreePlace();
+				task.run();
+			});
 		}
 		catch (RuntimeException | Error ex) {
-			// frees the place inline, since a method call could overflow the stack again
-			synchronized (this) {
-				this.admitted--;
-			}
+			this.state.getAndUpdate(FREE_PLACE);
 			throw ex;
 		}
 	}
 
-	private void admitNextAndRun(Runnable task) {
-		Runnable next = takeNextOrFreePlace();
+	private void admitNextOrFreePlace() {
+		boolean empty = this.releases.isEmpty() && this.callers.isEmpty();
+		State before = this.state
+			.getAndUpdate((state) -> (empty && state.latest == null) ? state.freePlace() : state.popAll());
+		enqueue(before.latest);
+		Runnable next = (this.releases.isEmpty() ? this.callers : this.releases).poll();
 		if (next != null) {
 			admit(next);
 		}
-		task.run();
 	}
 
-	private synchronized @Nullable Runnable takeNextOrFreePlace() {
-		Runnable next = (this.releases.isEmpty() ? this.callers : this.releases).poll();
-		if (next == null) {
-			// a task whose submission has failed may still run, without a place
-			this.admitted = Math.max(0, this.admitted - 1);
+	private static void enqueue(@Nullable Arrival latest) {
+		List<Arrival> arrivals = new ArrayList<>();
+		for (Arrival each = latest; each != null; each = each.previous) {
+			arrivals.add(each);
 		}
-		return next;
+		arrivals.reversed().forEach((arrival) -> arrival.queue.add(arrival.task));
+	}
+
+	/**
+	 * What callers share with the loop.
+	 *
+	 * @param admitted the number of tasks that were passed to the loop and have not begun
+	 * @param latest the top of a stack of the tasks that the loop has not yet moved to
+	 * their queues
+	 */
+	private record State(int admitted, @Nullable Arrival latest) {
+
+		boolean isFull() {
+			return this.admitted == MAX_ADMITTED;
+		}
+
+		State takePlace() {
+			return new State(this.admitted + 1, this.latest);
+		}
+
+		// a task whose submission has failed may still run, without a place
+		State freePlace() {
+			return new State(Math.max(0, this.admitted - 1), this.latest);
+		}
+
+		State push(Runnable task, Queue<Runnable> queue) {
+			return new State(this.admitted, new Arrival(task, queue, this.latest));
+		}
+
+		State popAll() {
+			return new State(this.admitted, null);
+		}
+
+	}
+
+	private record Arrival(Runnable task, Queue<Runnable> queue, @Nullable Arrival previous) {
 	}
 
 }
