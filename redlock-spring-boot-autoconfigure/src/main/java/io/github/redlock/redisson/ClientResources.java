@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -28,6 +29,7 @@ import io.github.redlock.quorum.time.DaemonThreadFactory;
 import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Timer;
 import io.github.redlock.support.Futures;
+import io.github.redlock.support.LogWriter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.HashedWheelTimer;
@@ -48,12 +50,14 @@ final class ClientResources {
 
 	private static final long TICK_MILLIS = 5;
 
+	private final LogWriter logWriter = new LogWriter(new DaemonThreadFactory("redlock-log"));
+
 	/** Spring Boot 3 uses Netty 4.1, which lacks the replacement of this class. */
 	@SuppressWarnings("deprecation")
-	private final EventLoopGroup eventLoops = new NioEventLoopGroup(1, new DefaultThreadFactory("redlock-io", true));
+	private final EventLoopGroup eventLoops = new NioEventLoopGroup(1, nonBlockingThreads("redlock-io"));
 
-	private final HashedWheelTimer timer = new HashedWheelTimer(new DefaultThreadFactory("redlock-timer", true),
-			TICK_MILLIS, TimeUnit.MILLISECONDS);
+	private final HashedWheelTimer timer = new HashedWheelTimer(nonBlockingThreads("redlock-timer"), TICK_MILLIS,
+			TimeUnit.MILLISECONDS);
 
 	private final EventLoop engineLoop = new EventLoop(this::runTurn, this::schedule, System::nanoTime);
 
@@ -76,6 +80,10 @@ final class ClientResources {
 		this.connector = new ThreadPoolExecutor(threads, threads, IDLE_SECONDS, TimeUnit.SECONDS,
 				new LinkedBlockingQueue<>(), new DefaultThreadFactory("redlock-connect", true));
 		this.connector.allowCoreThreadTimeOut(true);
+	}
+
+	private ThreadFactory nonBlockingThreads(String name) {
+		return this.logWriter.decorate(new DefaultThreadFactory(name, true));
 	}
 
 	EventLoopGroup eventLoops() {
@@ -185,6 +193,7 @@ final class ClientResources {
 		// first, since an attempt to connect never ends without event loops
 		Futures.awaitEnd(this.connector);
 		this.eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+		this.logWriter.close();
 		// last, so that no callback runs on the event loop instead
 		this.callbacks.close();
 	}

@@ -17,17 +17,18 @@
 package io.github.redlock.redisson;
 
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import io.github.redlock.support.Loggers;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 
 /**
  * Closes a connection that receives nothing any more, not even the reply to a PING. An
@@ -35,7 +36,7 @@ import org.apache.commons.logging.LogFactory;
  */
 final class ConnectionWatch extends ChannelInboundHandlerAdapter {
 
-	private static final Log logger = LogFactory.getLog(ConnectionWatch.class);
+	private static final Logger logger = Loggers.of(ConnectionWatch.class);
 
 	private ConnectionWatch() {
 	}
@@ -72,7 +73,8 @@ final class ConnectionWatch extends ChannelInboundHandlerAdapter {
 	public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
 		boolean connecting = MasterClient.failToConnect(context.channel(), cause);
 		if (!connecting && !(cause instanceof IOException)) {
-			logger.warn("The connection to %s is closed: %s".formatted(context.channel().remoteAddress(), cause));
+			logger.log(Level.WARNING,
+					"The connection to %s is closed: %s".formatted(context.channel().remoteAddress(), cause));
 		}
 		context.close();
 	}

@@ -16,6 +16,8 @@
 
 package io.github.redlock.redisson;
 
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,8 +29,7 @@ import java.util.function.Function;
 
 import io.github.redlock.quorum.master.ErrorReplyException;
 import io.github.redlock.support.Futures;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
+import io.github.redlock.support.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.redisson.client.RedisConnectionException;
 import org.redisson.config.Config;
@@ -46,7 +47,7 @@ final class MasterConnection {
 
 	static final String CLOSED_WITHOUT_ANSWER = "the connection was closed without an answer";
 
-	private static final Log logger = LogFactory.getLog(MasterConnection.class);
+	private static final Logger logger = Loggers.of(MasterConnection.class);
 
 	private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
@@ -284,7 +285,7 @@ final class MasterConnection {
 				}
 			}
 			catch (Exception ex) {
-				logger.debug("The Redis master " + name() + " could not be checked again", ex);
+				logger.log(Level.DEBUG, "The Redis master " + name() + " could not be checked again", ex);
 			}
 		}, Duration.ZERO);
 	}
@@ -369,6 +370,7 @@ final class MasterConnection {
 
 	private boolean publish(MasterClient connected) {
 		List<Runnable> sent;
+		boolean recovered;
 		synchronized (this) {
 			if (this.closed) {
 				return false;
@@ -386,13 +388,14 @@ final class MasterConnection {
 			this.misconfiguration = null;
 			this.replicaMissingSince = 0;
 			this.neverConnected = false;
-			if (this.loggedProblem != null) {
-				logger.info("Connected to the Redis master " + name());
-				this.loggedProblem = null;
-			}
+			recovered = this.loggedProblem != null;
+			this.loggedProblem = null;
 		}
 		// callbacks may use other masters, which must not happen under the lock
 		sent.forEach(Runnable::run);
+		if (recovered) {
+			logger.log(Level.INFO, "Connected to the Redis master " + name());
+		}
 		long since = System.nanoTime();
 		connected.onDisconnected(() -> disconnected(connected, Duration.ofNanos(System.nanoTime() - since)));
 		return true;
@@ -462,7 +465,7 @@ final class MasterConnection {
 			}
 		}
 		catch (Exception | Error ex) {
-			logger.debug("The former client does not find the primary of " + name(), ex);
+			logger.log(Level.DEBUG, "The former client does not find the primary of " + name(), ex);
 		}
 		return false;
 	}
@@ -472,6 +475,7 @@ final class MasterConnection {
 		String reason = (misconfigured != null) ? misconfigured.problem() : "not connected: " + failure;
 		RuntimeException cause = answered ? new ErrorReplyException(reason) : new RedisConnectionException(reason);
 		List<WaitingCommands<?>> unsent;
+		boolean newProblem;
 		synchronized (this) {
 			if (this.closed) {
 				return;
@@ -479,9 +483,13 @@ final class MasterConnection {
 			this.misconfiguration = misconfigured;
 			unsent = takeWaiting(cause);
 			scheduleBlocking(this::tryConnect, (misconfigured != null) ? MISCONFIGURATION_RETRY_DELAY : retryDelay());
-			logProblem(misconfigured, failure);
+			newProblem = recordProblem(misconfigured);
 		}
 		unsent.forEach((each) -> each.reply.completeExceptionally(cause));
+		// not under the lock, which the event loop needs: an appender may block
+		if (newProblem) {
+			logProblem(misconfigured, failure);
+		}
 	}
 
 	// called under the lock
@@ -494,17 +502,24 @@ final class MasterConnection {
 
 	// one outage can cause varying failures, but is logged only once; called under the
 	// lock
-	private void logProblem(@Nullable Misconfiguration misconfigured, String failure) {
+	private boolean recordProblem(@Nullable Misconfiguration misconfigured) {
 		String problem = (misconfigured != null) ? misconfigured.problem() : "unreachable";
-		if (misconfigured != null && !problem.equals(this.loggedProblem)) {
-			logger.error("The Redis master %s. %s It does not vote until this is corrected.".formatted(misconfigured,
-					misconfigured.action()));
+		boolean isNew = (misconfigured != null) ? !problem.equals(this.loggedProblem)
+				: this.loggedProblem == null && this.neverConnected;
+		if (isNew) {
 			this.loggedProblem = problem;
 		}
-		else if (misconfigured == null && this.loggedProblem == null && this.neverConnected) {
-			logger.warn("Cannot connect to the Redis master %s (%s); retrying in the background".formatted(name(),
-					failure));
-			this.loggedProblem = problem;
+		return isNew;
+	}
+
+	private void logProblem(@Nullable Misconfiguration misconfigured, String failure) {
+		if (misconfigured != null) {
+			logger.log(Level.ERROR, "The Redis master %s. %s It does not vote until this is corrected."
+				.formatted(misconfigured, misconfigured.action()));
+		}
+		else {
+			logger.log(Level.WARNING, "Cannot connect to the Redis master %s (%s); retrying in the background"
+				.formatted(name(), failure));
 		}
 	}
 

@@ -55,6 +55,12 @@ final class CommonsLogger implements System.Logger {
 
 	@Override
 	public void log(Level level, @Nullable ResourceBundle bundle, String message, @Nullable Throwable thrown) {
+		if (isLoggable(level)) {
+			LogWriter.write(() -> write(level, message, thrown));
+		}
+	}
+
+	private void write(Level level, String message, @Nullable Throwable thrown) {
 		switch (level) {
 			case ALL, TRACE -> this.log.trace(message, thrown);
 			case DEBUG -> this.log.debug(message, thrown);

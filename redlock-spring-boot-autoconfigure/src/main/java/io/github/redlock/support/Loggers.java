@@ -19,7 +19,8 @@ package io.github.redlock.support;
 import java.lang.System.Logger;
 
 /**
- * Creates loggers for the packages that depend only on the JDK.
+ * Creates loggers for the packages that depend only on the JDK, and for all code that
+ * runs on the event loop (see {@link LogWriter}).
  * <p>
  * They write to Commons Logging, as Spring does, if that is present.
  * {@link System#getLogger} writes to {@code java.util.logging}, which loses its handlers

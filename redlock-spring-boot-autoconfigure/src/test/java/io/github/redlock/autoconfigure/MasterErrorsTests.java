@@ -67,9 +67,9 @@ class MasterErrorsTests {
 				await().untilAsserted(() -> assertThat(check(context)).extracting(MasterStatus::condition)
 					.containsOnly(Condition.FAILING));
 				assertThat(check(context)).noneMatch((master) -> master.reason().contains("CommandData"));
-				assertThat(lines(output, before)).hasSameSizeAs(REFUSALS)
+				await().untilAsserted(() -> assertThat(lines(output, before)).hasSameSizeAs(REFUSALS)
 					.allMatch((line) -> line
-						.matches("WARN The master redis://\\S+ refuses locks: .+ \\(.+\\)\\. Further failures .+"));
+						.matches("WARN The master redis://\\S+ refuses locks: .+ \\(.+\\)\\. Further failures .+")));
 				int between = output.length();
 				forEach(masters, Refusal::end);
 				await().untilAsserted(() -> assertThat(lines(output, between)).hasSameSizeAs(REFUSALS)

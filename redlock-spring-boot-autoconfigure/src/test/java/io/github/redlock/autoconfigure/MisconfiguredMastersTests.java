@@ -121,7 +121,8 @@ class MisconfiguredMastersTests {
 				await().until(() -> master.rejectedCalls("subscribe") >= 4);
 				master.command("ACL", "SETUSER", "default", "+subscribe");
 				await().until(() -> hasSubscriber(masters.get(0)));
-				assertThat(output).containsOnlyOnce("does not notify this instance of free locks (");
+				await().untilAsserted(
+						() -> assertThat(output).containsOnlyOnce("does not notify this instance of free locks ("));
 			}
 		}
 	}

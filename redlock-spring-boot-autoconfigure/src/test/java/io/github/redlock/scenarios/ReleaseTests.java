@@ -83,8 +83,8 @@ class ReleaseTests extends TwoInstances {
 		soon().until(() -> holders(this.key) == 5);
 		permit("-hdel", 3);
 		lease.close();
-		assertThat(output)
-			.containsOnlyOnce("No majority of the masters confirmed the release of the lock on [" + this.key + "]");
+		soon().untilAsserted(() -> assertThat(output)
+			.containsOnlyOnce("No majority of the masters confirmed the release of the lock on [" + this.key + "]"));
 		assertThat(lease.isValid()).isFalse();
 		permit("+hdel", 3);
 		soon().until(() -> holders(this.key) == 0);

@@ -16,6 +16,8 @@
 
 package io.github.redlock.autoconfigure.metrics;
 
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -23,11 +25,10 @@ import java.util.function.Supplier;
 import io.github.redlock.Lease;
 import io.github.redlock.quorum.LockOptions;
 import io.github.redlock.quorum.QuorumObserver;
+import io.github.redlock.support.Loggers;
 import io.micrometer.observation.NullObservation;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ObservedLocks implements QuorumObserver {
 
-	private static final Log logger = LogFactory.getLog(ObservedLocks.class);
+	private static final Logger logger = Loggers.of(ObservedLocks.class);
 
 	private final ObservationRegistry registry;
 
@@ -94,7 +95,7 @@ final class ObservedLocks implements QuorumObserver {
 			return action.get();
 		}
 		catch (Throwable ex) {
-			logger.warn("An observation of a lock failed", ex);
+			logger.log(Level.WARNING, "An observation of a lock failed", ex);
 			return otherwise;
 		}
 	}
