@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.UnaryOperator;
 
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * burst of them delays neither renewals nor replies. Below the limit, tasks pass in their
  * order. Further ones wait here, and releases are admitted first. Thread-safe and
  * lock-free.
+ * <p>
+ * Each admitted task has one of a few places. When it begins, it passes its place to the
+ * next waiting task. Tasks therefore wait only while all places are taken.
  */
 final class Throttle {
 
@@ -40,9 +42,6 @@ final class Throttle {
 	 */
 	private static final int MAX_ADMITTED = 4;
 
-	/** Linked in advance, since it is needed after a stack overflow. */
-	private static final UnaryOperator<State> FREE_PLACE = State::freePlace;
-
 	private final Executor loop;
 
 	private final AtomicReference<State> state = new AtomicReference<>(new State(0, null));
@@ -51,6 +50,9 @@ final class Throttle {
 	private final Queue<Runnable> releases = new ArrayDeque<>();
 
 	private final Queue<Runnable> callers = new ArrayDeque<>();
+
+	/** Whether a failure may have left a place taken, without a task. */
+	private volatile boolean failed;
 
 	Throttle(Executor loop) {
 		this.loop = loop;
@@ -65,39 +67,51 @@ final class Throttle {
 	}
 
 	private void execute(Runnable task, Queue<Runnable> queue) {
-		State before = this.state.getAndUpdate((state) -> state.isFull() ? state.push(task, queue) : state.takePlace());
-		if (!before.isFull()) {
-			admit(task);
+		try {
+			if (this.failed) {
+				this.failed = false;
+				this.state.getAndUpdate(State::freeAllPlaces);
+			}
+			State before = this.state
+				.getAndUpdate((state) -> state.isFull() ? state.push(task, queue) : state.takePlace());
+			if (!before.isFull()) {
+				admit(task);
+			}
+		}
+		catch (RuntimeException | Error ex) {
+			// the next task cleans up, since a method call could overflow the stack again
+			this.failed = true;
+			throw ex;
 		}
 	}
 
 	private void admit(Runnable task) {
-		try {
-			this.loop.execute(() -> {
+		this.loop.execute(() -> {
+			try {
 				admitNextOrFreePlace();
-				task.run();
-			});
-		}
-		catch (RuntimeException | Error ex) {
-			this.state.getAndUpdate(FREE_PLACE);
-			throw ex;
-		}
+			}
+			catch (RuntimeException | Error ex) {
+				this.failed = true;
+				throw ex;
+			}
+			task.run();
+		});
 	}
 
 	private void admitNextOrFreePlace() {
 		boolean empty = this.releases.isEmpty() && this.callers.isEmpty();
 		State before = this.state
-			.getAndUpdate((state) -> (empty && state.latest == null) ? state.freePlace() : state.popAll());
-		enqueue(before.latest);
+			.getAndUpdate((state) -> (empty && state.top == null) ? state.freePlace() : state.withoutArrivals());
+		enqueue(before.top);
 		Runnable next = (this.releases.isEmpty() ? this.callers : this.releases).poll();
 		if (next != null) {
 			admit(next);
 		}
 	}
 
-	private static void enqueue(@Nullable Arrival latest) {
+	private static void enqueue(@Nullable Arrival top) {
 		List<Arrival> arrivals = new ArrayList<>();
-		for (Arrival each = latest; each != null; each = each.previous) {
+		for (Arrival each = top; each != null; each = each.previous) {
 			arrivals.add(each);
 		}
 		arrivals.reversed().forEach((arrival) -> arrival.queue.add(arrival.task));
@@ -107,29 +121,33 @@ final class Throttle {
 	 * What callers share with the loop.
 	 *
 	 * @param admitted the number of tasks that were passed to the loop and have not begun
-	 * @param latest the top of a stack of the tasks that the loop has not yet moved to
-	 * their queues
+	 * @param top the top of a stack of the tasks that the loop has not yet moved to their
+	 * queues
 	 */
-	private record State(int admitted, @Nullable Arrival latest) {
+	private record State(int admitted, @Nullable Arrival top) {
 
 		boolean isFull() {
 			return this.admitted == MAX_ADMITTED;
 		}
 
 		State takePlace() {
-			return new State(this.admitted + 1, this.latest);
+			return new State(this.admitted + 1, this.top);
 		}
 
-		// a task whose submission has failed may still run, without a place
+		// after a failure, tasks may still run whose places were freed
 		State freePlace() {
-			return new State(Math.max(0, this.admitted - 1), this.latest);
+			return new State(Math.max(0, this.admitted - 1), this.top);
+		}
+
+		State freeAllPlaces() {
+			return new State(0, this.top);
 		}
 
 		State push(Runnable task, Queue<Runnable> queue) {
-			return new State(this.admitted, new Arrival(task, queue, this.latest));
+			return new State(this.admitted, new Arrival(task, queue, this.top));
 		}
 
-		State popAll() {
+		State withoutArrivals() {
 			return new State(this.admitted, null);
 		}
 

@@ -250,6 +250,32 @@ class EventLoopTests {
 		assertThat(this.ran).endsWith("accepted");
 	}
 
+	// inlining can hide the depths that matter; -Dtest.jvm=-Xint tries all of them
+	@Test
+	void acceptsCallersAfterOthersHaveOverflowedTheirStacks() {
+		// initializes the classes, which an overflow would make unusable
+		IntStream.range(0, 10).forEach((i) -> this.loop.executeForCaller(() -> this.count++));
+		runThread();
+		Runnable task = () -> this.count++;
+		for (int i = 0; i < 10; i++) {
+			submitAtTheEndOfTheStack(task);
+			runThread();
+		}
+		this.loop.executeForCaller(() -> this.ran.add("accepted"));
+		runThread();
+		assertThat(this.ran).containsExactly("accepted");
+	}
+
+	// tries at each depth, from the deepest one, until the stack suffices
+	private void submitAtTheEndOfTheStack(Runnable task) {
+		try {
+			submitAtTheEndOfTheStack(task);
+		}
+		catch (StackOverflowError ex) {
+			this.loop.executeForCaller(task);
+		}
+	}
+
 	private Runnable slow(String name) {
 		return () -> {
 			this.nanos += TimeUnit.MILLISECONDS.toNanos(1);
