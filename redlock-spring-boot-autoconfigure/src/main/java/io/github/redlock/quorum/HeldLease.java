@@ -54,6 +54,7 @@ final class HeldLease implements Lease {
 
 	private static final AtomicLong sequence = new AtomicLong();
 
+	/** Only orders the set of held leases. */
 	private final long id = sequence.incrementAndGet();
 
 	private final Quorum quorum;
@@ -74,6 +75,7 @@ final class HeldLease implements Lease {
 
 	private volatile QuorumObserver.Holding observation = QuorumObserver.Holding.NONE;
 
+	/** Whether a lost lease keeps its lock when it is closed. */
 	private volatile boolean shutDown;
 
 	HeldLease(AcquisitionContext context, Grant grant, LockOptions options, Acquisition caller) {
@@ -202,7 +204,8 @@ final class HeldLease implements Lease {
 	}
 
 	/**
-	 * Extend the validity after a renewal, unless it lasts longer or has ended.
+	 * Extend the validity after a renewal, unless it lasts longer or has ended. Only the
+	 * event loop may change the grant.
 	 */
 	void extendValidity(Moment asked, Duration validity) {
 		Grant extended = grant().withValidity(asked, validity);
@@ -222,6 +225,7 @@ final class HeldLease implements Lease {
 	}
 
 	private void scheduleCheck() {
+		// read first, so that a check for a later change makes the replacement fail
 		Timer.Cancellable former = Objects.requireNonNull(this.nextCheck.get());
 		// after half of the lease, a renewal is late
 		Duration delay = Durations.min(Durations.divide(options().lease(), 2), MAX_CHECK_DELAY);
@@ -232,7 +236,6 @@ final class HeldLease implements Lease {
 			former.cancel();
 		}
 		else {
-			// either this check or that of another thread may have missed a change
 			check.cancel();
 			scheduleCheck();
 		}
@@ -264,7 +267,8 @@ final class HeldLease implements Lease {
 	 * Mark this lease as lost and report the loss, unless it has already ended.
 	 */
 	void lose() {
-		if (end(Phase.LOST)) {
+		if (this.state.lose()) {
+			cancelCheck();
 			this.quorum.loop().execute(this.keeper::lost);
 			List<Runnable> actions = Stream.generate(this.lossActions::poll).takeWhile(Objects::nonNull).toList();
 			this.notifier.lost(this, actions).thenRun(() -> this.ended.complete(null));
@@ -272,21 +276,21 @@ final class HeldLease implements Lease {
 		}
 	}
 
-	private boolean end(Phase end) {
-		boolean endedNow = this.state.end(end);
+	private void cancelCheck() {
 		Objects.requireNonNull(this.nextCheck.get()).cancel();
-		return endedNow;
 	}
 
 	private boolean hasEnded() {
-		return this.state.phase().hasEnded();
+		return this.state.phase().isFinal();
 	}
 
 	@Override
 	public void onLost(Runnable action) {
 		if (!hasEnded()) {
 			this.lossActions.add(action);
-			if (!hasEnded() || !this.lossActions.remove(action)) {
+			// if the lease has ended meanwhile, the loss may have missed this action
+			boolean takenBack = hasEnded() && this.lossActions.remove(action);
+			if (!takenBack) {
 				return;
 			}
 		}
@@ -300,6 +304,7 @@ final class HeldLease implements Lease {
 		this.lossActions.remove(action);
 	}
 
+	// may race with close(), which is why callers check isValid() afterwards
 	@Override
 	public void deferRelease(CompletionStage<?> work) {
 		if (this.state.phase() != Phase.CLOSED) {
@@ -332,14 +337,13 @@ final class HeldLease implements Lease {
 	}
 
 	private CompletableFuture<Void> beginClose(boolean used) {
-		if (!isValid()) {
+		if (!this.state.close()) {
 			lose();
-		}
-		if (!end(Phase.CLOSED)) {
 			boolean leftToExpire = this.shutDown && isDelivered();
 			return (this.state.phase() == Phase.LOST && !leftToExpire) ? release(used) : Futures.done();
 		}
 		try {
+			cancelCheck();
 			return release(used);
 		}
 		finally {

@@ -67,7 +67,7 @@ final class LeaseState {
 	}
 
 	/**
-	 * Return the remaining validity. Once it is zero, it stays zero.
+	 * Return the remaining validity. If it is zero, this is recorded, so it stays zero.
 	 */
 	Duration remaining() {
 		for (Snapshot seen = snapshot(); seen.phase == Phase.HELD; seen = snapshot()) {
@@ -112,17 +112,27 @@ final class LeaseState {
 	}
 
 	/**
-	 * End the lease, unless it has ended.
-	 * @return whether this call has ended it
+	 * Close the lease while it is valid.
+	 * @return whether this call has closed it
 	 */
-	boolean end(Phase end) {
-		return !this.current.getAndUpdate((state) -> state.phase.hasEnded() ? state : state.with(end)).phase.hasEnded();
+	boolean close() {
+		return updateIfValid((state) -> state.with(Phase.CLOSED));
+	}
+
+	/**
+	 * Mark the lease as lost, unless it is already closed or lost.
+	 * @return whether this call has marked it
+	 */
+	boolean lose() {
+		Snapshot before = this.current.getAndUpdate((state) -> state.phase.isFinal() ? state : state.with(Phase.LOST));
+		return !before.phase.isFinal();
 	}
 
 	private Snapshot snapshot() {
 		return Objects.requireNonNull(this.current.get());
 	}
 
+	// finding an expiry replaces the snapshot, so a concurrent update fails and retries
 	private boolean updateIfValid(UnaryOperator<Snapshot> change) {
 		while (true) {
 			Snapshot before = snapshot();
@@ -153,7 +163,7 @@ final class LeaseState {
 		 */
 		LOST;
 
-		boolean hasEnded() {
+		boolean isFinal() {
 			return this == CLOSED || this == LOST;
 		}
 

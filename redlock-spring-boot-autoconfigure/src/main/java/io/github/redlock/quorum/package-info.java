@@ -58,8 +58,9 @@
  * <li>Callers run {@code QuorumRedLockClient} with its tasks, {@code QuorumLocks},
  * {@code HeldLease} and {@code LeaseNotifier}. These submit tasks to the loop.
  * <li>A timer checks whether leases have expired, even if the loop is late.
- * <li>What the loop and the timer share with callers is lock-free. A virtual thread that
- * is next in line for a lock may have no carrier for seconds, and would stall them.
+ * <li>The state that the loop and the timer share with callers is lock-free. A virtual
+ * thread that is next in line for a lock may have no carrier for seconds, and would stall
+ * them. For the same reason, another thread writes their log entries.
  * <li>A blocking call runs its task on the thread of the caller. Asynchronous tasks that
  * need a new lease, and callbacks of futures and of lost leases, run on an executor.
  * </ul>
