@@ -211,7 +211,7 @@ class BrowserTests {
 		this.browser.executeScript("find('key').value = 'k'.repeat(10000)");
 		WebElement key = this.browser.findElement(By.id("key"));
 		key.sendKeys("\n");
-		await(() -> text("answer").startsWith("The server rejected this key (HTTP 400)"));
+		await(() -> text("answer").startsWith("The server rejected this key (HTTP 414)"));
 		assertThat(text("quorum")).contains("can be acquired");
 		key.clear();
 		key.sendKeys("other\n");
