@@ -179,7 +179,7 @@ final class HeldLease implements Lease {
 	@Override
 	public void holdBetween(Duration atLeast, Duration atMost) {
 		LockOptions.requireRequestedHold(atLeast, atMost);
-		// the age is read last, so it is not smaller
+		// the age is read last, so it is never below the time by the monotonic clock
 		if (this.state
 			.changeOptions((options) -> options.withHoldFromNow(atLeast, atMost, heldByMonotonicClock(), age()))) {
 			scheduleCheck();
@@ -338,6 +338,7 @@ final class HeldLease implements Lease {
 
 	private CompletableFuture<Void> beginClose(boolean used) {
 		if (!this.state.close()) {
+			// reports an expiry; a lease that is already closed or lost stays as it is
 			lose();
 			boolean leftToExpire = this.shutDown && isDelivered();
 			return (this.state.phase() == Phase.LOST && !leftToExpire) ? release(used) : Futures.done();

@@ -98,6 +98,7 @@ final class Throttle {
 		});
 	}
 
+	// the next task inherits the place, so the number of admitted tasks stays the same
 	private void admitNextOrFreePlace() {
 		boolean empty = this.releases.isEmpty() && this.callers.isEmpty();
 		State before = this.state
