@@ -66,9 +66,6 @@ final class Acquisition implements Contender.Caller {
 
 	private final QueueTimeout queueTimeout;
 
-	/** Is replaced once it has received the outcome, so that it receives only one. */
-	private QuorumObserver.Acquiring observation;
-
 	/** Whether the caller no longer waits. A holder stays in the queues. */
 	private boolean doneWaiting;
 
@@ -85,7 +82,6 @@ final class Acquisition implements Contender.Caller {
 		this.start = this.quorum.clocks().nanoTime();
 		this.contender = new Contender(this, this.quorum, context.tickets(), context.announcements(), context.random());
 		this.queueTimeout = new QueueTimeout(this, context);
-		this.observation = context.observer().acquiring(keys, options);
 	}
 
 	// any thread may cancel it
@@ -96,6 +92,11 @@ final class Acquisition implements Contender.Caller {
 	@Override
 	public List<String> keys() {
 		return this.keys;
+	}
+
+	// after a cancellation, other threads may miss the last round
+	int rounds() {
+		return this.contender.rounds();
 	}
 
 	@Nullable HeldLease held() {
@@ -167,8 +168,7 @@ final class Acquisition implements Contender.Caller {
 
 	@Override
 	public void giveUp(LostRound lost) {
-		RedLockException failure = LockFailures.gaveUp(this.keys, lost, elapsed(), this.contender.rounds(),
-				this.quorum);
+		RedLockException failure = LockFailures.gaveUp(this.keys, lost, elapsed(), rounds(), this.quorum);
 		if (lost.verdict().isWithoutQuorum()) {
 			this.quorum.acquisitionLogger().failed("acquisition", String.valueOf(failure.getMessage()));
 		}
@@ -188,7 +188,7 @@ final class Acquisition implements Contender.Caller {
 	public void succeed(Grant grant) {
 		HeldLease held = new HeldLease(this.context, grant, this.options, this);
 		try {
-			held.begin(takeObservation().acquired(held, this.contender.rounds()));
+			held.begin();
 		}
 		catch (RuntimeException | Error ex) {
 			held.discard();
@@ -211,11 +211,10 @@ final class Acquisition implements Contender.Caller {
 	private void cancel(Throwable failure) {
 		if (successor() == null) {
 			fail(failure);
-			return;
 		}
-		this.contender.afterCurrentRound(() -> fail(failure));
-		// the observed wait ends now; the later fail() only gives up the place
-		reportFailure(failure);
+		else {
+			this.contender.afterCurrentRound(() -> fail(failure));
+		}
 	}
 
 	/**
@@ -232,26 +231,9 @@ final class Acquisition implements Contender.Caller {
 			this.contender.vacatePlace((successor != null) ? successor.contender : null);
 		}
 		finally {
-			reportFailure(failure);
+			this.outcome.completeExceptionally(failure);
 			leaveLocalQueues();
 		}
-	}
-
-	void reportFailure(Throwable failure) {
-		try {
-			takeObservation().failed(failure, this.contender.rounds());
-		}
-		catch (RuntimeException | Error ex) {
-			// neither this caller nor those behind it may be left waiting
-			EventLoop.logFailure(ex);
-		}
-		this.outcome.completeExceptionally(failure);
-	}
-
-	private QuorumObserver.Acquiring takeObservation() {
-		QuorumObserver.Acquiring taken = this.observation;
-		this.observation = QuorumObserver.Acquiring.NONE;
-		return taken;
 	}
 
 	private void stopWaiting() {

@@ -43,17 +43,15 @@ import org.jspecify.annotations.Nullable;
  * @param instanceName its name for people
  * @param random the source of randomness
  * @param notifier is notified when leases begin and end
- * @param observer measures acquisitions
  */
 record AcquisitionContext(Quorum quorum, CallerQueues<Acquisition> callers, Tickets tickets,
 		Announcements announcements, String process, String instanceName, RandomGenerator random,
-		LeaseNotifier notifier, QuorumObserver observer) {
+		LeaseNotifier notifier) {
 
-	static AcquisitionContext of(Quorum quorum, String instanceName, RandomGenerator random, LeaseNotifier notifier,
-			QuorumObserver observer) {
+	static AcquisitionContext of(Quorum quorum, String instanceName, RandomGenerator random, LeaseNotifier notifier) {
 		String process = LockRequest.processName(random.nextInt(), quorum.callTimeout());
 		return new AcquisitionContext(quorum, new CallerQueues<>(), new Tickets(quorum::agreedTime),
-				new Announcements(quorum, process), process, instanceName, random, notifier, observer);
+				new Announcements(quorum, process), process, instanceName, random, notifier);
 	}
 
 	/**

@@ -85,8 +85,7 @@ final class HeldLease implements Lease {
 		this.keeper = new LeaseKeeper(this.quorum, grant.round(), this, caller);
 	}
 
-	void begin(QuorumObserver.Holding observation) {
-		this.observation = observation;
+	void begin() {
 		this.notifier.begun(this);
 		scheduleCheck();
 		this.keeper.begin();
@@ -100,6 +99,10 @@ final class HeldLease implements Lease {
 	boolean deliver(boolean reported) {
 		this.state.settleDelivery(reported ? Delivery.REPORTED : Delivery.UNREPORTED);
 		return isDelivered();
+	}
+
+	void observeWith(QuorumObserver.Holding observation) {
+		this.observation = observation;
 	}
 
 	boolean isDelivered() {
@@ -255,10 +258,10 @@ final class HeldLease implements Lease {
 	}
 
 	private void expire() {
-		boolean held = !hasEnded();
+		boolean endsNow = !hasEnded();
 		lose();
 		// if the maximum was shortened, the masters would keep the lock for longer
-		if (held && this.keeper.hasReachedMaxHold()) {
+		if (endsNow && this.keeper.hasReachedMaxHold()) {
 			beginClose();
 		}
 	}
@@ -272,7 +275,6 @@ final class HeldLease implements Lease {
 			this.quorum.loop().execute(this.keeper::lost);
 			List<Runnable> actions = Stream.generate(this.lossActions::poll).takeWhile(Objects::nonNull).toList();
 			this.notifier.lost(this, actions).thenRun(() -> this.ended.complete(null));
-			this.observation.ended(true);
 		}
 	}
 
@@ -349,7 +351,7 @@ final class HeldLease implements Lease {
 		}
 		finally {
 			this.ended.complete(null);
-			this.observation.ended(false);
+			this.observation.released();
 			this.notifier.released(this);
 		}
 	}

@@ -67,30 +67,19 @@ final class LeaseNotifier {
 		return this.callbacks;
 	}
 
-	/**
-	 * Deliver a lease to its caller, and notify the listeners on the current thread.
-	 * @param reported whether to notify them
-	 * @return {@code false} if it was released instead, since it or the client has ended
-	 */
-	boolean deliver(HeldLease lease, boolean reported) {
-		boolean delivered = lease.deliver(reported);
-		if (delivered && reported) {
-			// a listener that requests the same lock must not wait for its own thread
-			try (LeaseScope _ = LeaseScope.open(lease)) {
-				notifyListeners((listener) -> listener.acquired(lease));
-			}
-		}
-		if (delivered && lease.isValid()) {
-			return true;
-		}
-		lease.discard();
-		return false;
+	boolean isShutDown() {
+		return this.shutDown;
 	}
 
-	void failed(@Nullable Throwable failure, boolean reported) {
-		if (reported && failure instanceof LockBusyException busy) {
-			notifyListeners((listener) -> listener.busy(busy));
+	void acquired(HeldLease lease) {
+		// a listener that requests the same lock must not wait for its own thread
+		try (LeaseScope _ = LeaseScope.open(lease)) {
+			notifyListeners((listener) -> listener.acquired(lease));
 		}
+	}
+
+	void busy(LockBusyException refusal) {
+		notifyListeners((listener) -> listener.busy(refusal));
 	}
 
 	/**

@@ -19,8 +19,8 @@ package io.github.redlock.quorum;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -70,6 +70,8 @@ public final class QuorumLocks implements AutoCloseable {
 
 	private final LeaseNotifier notifier;
 
+	private final QuorumObserver observer;
+
 	private final AcquisitionContext context;
 
 	private final MasterWatch watch;
@@ -98,7 +100,8 @@ public final class QuorumLocks implements AutoCloseable {
 		this.quorum = quorum;
 		this.loop = quorum.loop();
 		this.notifier = new LeaseNotifier(callbacks, listeners);
-		this.context = AcquisitionContext.of(quorum, instanceName, random, this.notifier, observer);
+		this.observer = observer;
+		this.context = AcquisitionContext.of(quorum, instanceName, random, this.notifier);
 		this.watch = new MasterWatch(quorum);
 		this.inspection = new Inspection(quorum);
 		this.loop.execute(this.watch::begin);
@@ -122,53 +125,19 @@ public final class QuorumLocks implements AutoCloseable {
 	 * @throws IllegalArgumentException if {@code lease} exceeds the maximum lease
 	 */
 	public CompletableFuture<Lease> acquireAsync(List<String> keys, LockOptions options) {
-		CompletableFuture<Lease> delivery = new CompletableFuture<>();
-		acquireFor(delivery, keys, options);
-		return delivery;
+		CompletableFuture<Lease> result = new CompletableFuture<>();
+		acquireFor(result, keys, options);
+		return result;
 	}
 
 	/**
-	 * Acquire a lock, and carry the outcome from the event loop to the executor. No lock
-	 * is kept if the executor rejects that task, which fails the delivery.
-	 * @param delivery receives the lease or the unwrapped refusal; a caller that
-	 * completes it first cancels the acquisition
+	 * Acquire a lock, and complete a future on the executor. No lock is kept if the
+	 * executor rejects that task, which fails the future.
+	 * @param result receives the lease or the unwrapped refusal; a caller that completes
+	 * it first cancels the acquisition
 	 */
-	void acquireFor(CompletableFuture<? super HeldLease> delivery, List<String> keys, LockOptions options) {
-		boolean reported = LeaseNotifier.reportsLocks();
-		CompletableFuture<HeldLease> outcome = begin(keys, options);
-		Futures.cancelAfter(delivery, outcome);
-		outcome.handleAsync((lease, failure) -> {
-			if (failure == null) {
-				completeOrDiscard(delivery, lease, reported);
-			}
-			else if (!delivery.isDone()) {
-				this.notifier.failed(failure, reported);
-				delivery.completeExceptionally(failure);
-			}
-			return null;
-		}, this.notifier.callbacks()).exceptionally((failure) -> {
-			// if the executor rejects the callback, the caller has not been notified yet
-			delivery.completeExceptionally(failure);
-			outcome.thenAccept((lease) -> {
-				// the delivery is complete by now, but perhaps not with this lease
-				if (delivery.isCompletedExceptionally() || delivery.join() != lease) {
-					lease.discard();
-				}
-			});
-			return null;
-		});
-	}
-
-	private void completeOrDiscard(CompletableFuture<? super HeldLease> delivery, HeldLease lease, boolean reported) {
-		if (delivery.isDone()) {
-			lease.discard();
-		}
-		else if (!this.notifier.deliver(lease, reported)) {
-			delivery.completeExceptionally(notDelivered(lease.keys()));
-		}
-		else if (!delivery.complete(lease)) {
-			lease.discard();
-		}
+	void acquireFor(CompletableFuture<? super HeldLease> result, List<String> keys, LockOptions options) {
+		begin(keys, options).completeAsync(result);
 	}
 
 	/**
@@ -180,11 +149,7 @@ public final class QuorumLocks implements AutoCloseable {
 	 * @throws IllegalArgumentException if {@code lease} exceeds the maximum lease
 	 */
 	HeldLease acquire(List<String> keys, LockOptions options) {
-		HeldLease lease = await(begin(keys, options), keys);
-		if (!this.notifier.deliver(lease, LeaseNotifier.reportsLocks())) {
-			throw notDelivered(keys);
-		}
-		return lease;
+		return begin(keys, options).await();
 	}
 
 	/**
@@ -268,32 +233,14 @@ public final class QuorumLocks implements AutoCloseable {
 		return this.quorum.majority();
 	}
 
-	private RedLockException notDelivered(List<String> keys) {
-		return this.closed ? LockFailures.shutDown(keys) : LockFailures.expired(keys);
-	}
-
-	private HeldLease await(CompletableFuture<HeldLease> outcome, List<String> keys) {
-		try {
-			return outcome.get();
-		}
-		catch (InterruptedException ex) {
-			cancel(outcome);
-			Thread.currentThread().interrupt();
-			throw LockFailures.interrupted(keys, ex);
-		}
-		catch (ExecutionException ex) {
-			this.notifier.failed(ex.getCause(), LeaseNotifier.reportsLocks());
-			throw LockFailures.rethrowable(ex.getCause(), keys);
-		}
-	}
-
-	private CompletableFuture<HeldLease> begin(List<String> keys, LockOptions options) {
+	private LeaseDelivery begin(List<String> keys, LockOptions options) {
 		options.requireWithin(this.quorum.settings().maxLease());
 		Acquisition acquisition = new Acquisition(this.context, keys, options);
+		LeaseDelivery delivery = new LeaseDelivery(acquisition, this.notifier, this.observer.acquiring(keys, options));
 		if (this.closed) {
 			// not on the event loop, which may have ended
-			acquisition.reportFailure(LockFailures.shutDown(keys));
-			return acquisition.outcome();
+			acquisition.outcome().completeExceptionally(LockFailures.shutDown(keys));
+			return delivery;
 		}
 		try {
 			this.loop.executeForCaller(() -> {
@@ -305,16 +252,10 @@ public final class QuorumLocks implements AutoCloseable {
 		}
 		catch (RuntimeException | Error ex) {
 			// the task may still run, and nobody would close its lease
-			cancel(acquisition.outcome());
+			delivery.cancel(new CancellationException());
 			throw ex;
 		}
-		return acquisition.outcome();
-	}
-
-	private static void cancel(CompletableFuture<HeldLease> outcome) {
-		if (!outcome.cancel(false)) {
-			outcome.thenAccept(HeldLease::discard);
-		}
+		return delivery;
 	}
 
 	private static void shutDown(Acquisition acquisition) {

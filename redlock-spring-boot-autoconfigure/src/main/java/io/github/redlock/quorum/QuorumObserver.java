@@ -22,8 +22,8 @@ import io.github.redlock.Lease;
 import io.github.redlock.quorum.master.MasterObserver;
 
 /**
- * Measures acquisitions, leases and the response of the masters. It is mostly called on
- * the event loop, so it must return quickly and must not throw.
+ * Measures acquisitions, leases and the response of the masters. It must not throw. Only
+ * renewals and replies are reported on the event loop; the other methods may block.
  *
  * @since 0.1.0
  */
@@ -50,7 +50,7 @@ public interface QuorumObserver extends MasterObserver {
 		};
 
 		/**
-		 * Called when the lock was acquired.
+		 * Called right before the caller receives the lease.
 		 * @param rounds the number of rounds; zero if the lock was handed over within
 		 * this process
 		 * @return the observer of this lease
@@ -70,7 +70,7 @@ public interface QuorumObserver extends MasterObserver {
 	}
 
 	/**
-	 * Observes a lease until it ends.
+	 * Observes a lease until it ends. For a loss, it registers with {@link Lease#onLost}.
 	 */
 	interface Holding {
 
@@ -80,17 +80,16 @@ public interface QuorumObserver extends MasterObserver {
 		};
 
 		/**
-		 * Called after each attempt to renew the lease.
+		 * Called on the event loop after each attempt to renew the lease.
 		 * @param succeeded whether a majority confirmed it
 		 */
 		default void renewed(boolean succeeded) {
 		}
 
 		/**
-		 * Called when the lease has ended.
-		 * @param lost whether it was lost, rather than released
+		 * Called on the thread that has closed the lease while it was valid.
 		 */
-		default void ended(boolean lost) {
+		default void released() {
 		}
 
 	}

@@ -43,9 +43,10 @@
  * held elsewhere, the masters put this process into their queues. The next round begins
  * when a majority announces that the lock is free and this process is the first, when the
  * lease or a reservation expires, or after a second at the latest ({@code RetryTrigger}).
- * <li>A won round becomes a {@code HeldLease}. Its {@code LeaseKeeper} extends the lock
- * on all masters every third of the lease. At the end, it releases the lock or passes it
- * to the next caller in this process.
+ * <li>A won round becomes a {@code HeldLease}, which {@code LeaseDelivery} returns to the
+ * caller. Its {@code LeaseKeeper} extends the lock on all masters every third of the
+ * lease. At the end, it releases the lock or passes it to the next caller in this
+ * process.
  * </ol>
  * An interrupt cancels the {@code Acquisition}, as does cancelling or completing its
  * future. It then begins no further round, and passes on or releases a lock that it
@@ -56,7 +57,8 @@
  * a time, so its state needs no locks. With Redis, it shares its thread with the
  * connections. It must never block.
  * <li>Callers run {@code QuorumRedLockClient} with its tasks, {@code QuorumLocks},
- * {@code HeldLease} and {@code LeaseNotifier}. These submit tasks to the loop.
+ * {@code LeaseDelivery}, {@code HeldLease} and {@code LeaseNotifier}. These submit tasks
+ * to the loop. Listeners and observation handlers never run on it.
  * <li>A timer checks whether leases have expired, even if the loop is late.
  * <li>The state that the loop and the timer share with callers is lock-free. A virtual
  * thread that is next in line for a lock may have no carrier for seconds, and would stall

@@ -16,34 +16,49 @@
 
 package io.github.redlock.autoconfigure.metrics;
 
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
+import io.github.redlock.quorum.master.MasterObserver.Requests;
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.observation.Observation;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Records what would be too much for a span: the response times of each master, and the
- * renewals of locks, which can be held for weeks.
+ * renewals of locks, which can be held for weeks. The event loop updates these meters.
+ * They are registered in advance, since that takes a lock of the registry.
  */
 class LockMeters {
 
 	/** Measures nothing. */
 	static final LockMeters NONE = new LockMeters();
 
-	void record(String master, long nanos, @Nullable Throwable failure) {
+	Requests registerRequests(String master) {
+		return Requests.NONE;
 	}
 
 	/**
-	 * Count a renewal.
-	 * @param held the observation of the held lock, whose name and tags the counter has
+	 * Register the counters for the renewals of a lock.
+	 * @param held the observation of the held lock, whose name and tags the counters have
 	 */
-	void countRenewal(Observation.Context held, boolean succeeded) {
+	Renewals registerRenewals(Observation.Context held) {
+		return Renewals.NONE;
+	}
+
+	/**
+	 * Counts the renewals of a lock.
+	 */
+	interface Renewals {
+
+		/** Counts nothing. */
+		Renewals NONE = (succeeded) -> {
+		};
+
+		void count(boolean succeeded);
+
 	}
 
 	/**
@@ -53,32 +68,30 @@ class LockMeters {
 
 		private final MeterRegistry registry;
 
-		private final Map<String, Timer> answers = new ConcurrentHashMap<>();
-
-		private final Map<String, Timer> failures = new ConcurrentHashMap<>();
-
 		Registered(MeterRegistry registry) {
 			this.registry = registry;
 		}
 
 		@Override
-		void record(String master, long nanos, @Nullable Throwable failure) {
-			Timer timer = (failure != null) ? this.failures.computeIfAbsent(master, (name) -> timer(name, "failed"))
-					: this.answers.computeIfAbsent(master, (name) -> timer(name, "answered"));
-			timer.record(nanos, TimeUnit.NANOSECONDS);
+		Requests registerRequests(String master) {
+			Timer answered = timer(master, "answered");
+			Timer failed = timer(master, "failed");
+			return (nanos, failure) -> ((failure != null) ? failed : answered).record(nanos, TimeUnit.NANOSECONDS);
 		}
 
 		@Override
-		void countRenewal(Observation.Context held, boolean succeeded) {
+		Renewals registerRenewals(Observation.Context held) {
 			if (held.getName() == null) {
 				// a predicate has disabled the observation
-				return;
+				return Renewals.NONE;
 			}
-			List<Tag> tags = held.getLowCardinalityKeyValues()
+			Tags tags = Tags.of(held.getLowCardinalityKeyValues()
 				.stream()
 				.map((value) -> Tag.of(value.getKey(), value.getValue()))
-				.toList();
-			this.registry.counter(held.getName() + (succeeded ? ".renewed" : ".renewal.failed"), tags).increment();
+				.toList());
+			Counter renewed = this.registry.counter(held.getName() + ".renewed", tags);
+			Counter failed = this.registry.counter(held.getName() + ".renewal.failed", tags);
+			return (succeeded) -> (succeeded ? renewed : failed).increment();
 		}
 
 		private Timer timer(String master, String outcome) {

@@ -79,8 +79,9 @@ final class ObservedLocks implements QuorumObserver {
 	}
 
 	@Override
-	public void asked(String master, long nanos, @Nullable Throwable failure) {
-		logFailure(() -> this.meters.record(master, nanos, failure));
+	public Requests requestsTo(String master) {
+		Requests requests = logFailure(() -> this.meters.registerRequests(master), Requests.NONE);
+		return (nanos, failure) -> logFailure(() -> requests.completed(nanos, failure));
 	}
 
 	private static void logFailure(Runnable action) {
@@ -123,12 +124,14 @@ final class ObservedLocks implements QuorumObserver {
 			logFailure(this.observation::stop);
 			return logFailure(() -> {
 				HoldObservationContext held = new HoldObservationContext(lease);
-				// this thread belongs to the engine or to the previous holder of the lock
+				// for an asynchronous caller, this thread belongs to the executor
 				Observation.Scope scope = this.caller.openScope();
 				try {
 					Observation hold = Observation.createNotStarted(ObservedLocks.this.holdConvention,
 							ObservedLocks.this.defaultHoldConvention, () -> held, ObservedLocks.this.registry);
-					return new ObservedHolding(hold.start(), held);
+					ObservedHolding holding = new ObservedHolding(hold.start(), held);
+					lease.onLost(() -> holding.end(true));
+					return holding;
 				}
 				finally {
 					logFailure(scope::close);
@@ -154,18 +157,26 @@ final class ObservedLocks implements QuorumObserver {
 
 		private final HoldObservationContext context;
 
+		private final LockMeters.Renewals renewals;
+
 		private ObservedHolding(Observation observation, HoldObservationContext context) {
 			this.observation = observation;
 			this.context = context;
+			this.renewals = logFailure(() -> ObservedLocks.this.meters.registerRenewals(context),
+					LockMeters.Renewals.NONE);
 		}
 
 		@Override
 		public void renewed(boolean succeeded) {
-			logFailure(() -> ObservedLocks.this.meters.countRenewal(this.context, succeeded));
+			logFailure(() -> this.renewals.count(succeeded));
 		}
 
 		@Override
-		public void ended(boolean lost) {
+		public void released() {
+			end(false);
+		}
+
+		private void end(boolean lost) {
 			logFailure(() -> {
 				this.context.end(lost);
 				this.observation.stop();

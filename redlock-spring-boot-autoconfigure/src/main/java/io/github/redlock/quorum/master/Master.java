@@ -69,7 +69,7 @@ public final class Master implements MasterChannel.Listener {
 
 	private final EventLoop loop;
 
-	private final MasterObserver observer;
+	private final MasterObserver.Requests observer;
 
 	private final MasterChannel channel;
 
@@ -101,7 +101,7 @@ public final class Master implements MasterChannel.Listener {
 		this.nodeTimeout = nodeTimeout;
 		this.clocks = clocks;
 		this.loop = loop;
-		this.observer = observer;
+		this.observer = observer.requestsTo(node.name());
 		this.channel = new MasterChannel(node, nodeTimeout, clocks, loop, new CongestionControl(nodeTimeout), this);
 		this.pendingReleases = new PendingReleases(node, this.channel, clocks);
 		this.outage = new OutageLogger(clocks, Level.INFO, "it votes again",
@@ -242,7 +242,7 @@ public final class Master implements MasterChannel.Listener {
 
 	@Override
 	public void completed(@Nullable Object answer, @Nullable Throwable failure, long sent, long received) {
-		this.observer.asked(name(), received - sent, failure);
+		this.observer.completed(received - sent, failure);
 		if (answer instanceof TimedReply timed) {
 			this.votingRight.observe(timed, sent, received);
 		}

@@ -19,21 +19,38 @@ package io.github.redlock.quorum.master;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the requests to the masters. The event loop calls it, so implementations must
- * be fast and must not throw.
+ * Measures the requests to the masters. It must not throw.
  *
  * @since 0.1.0
  */
 public interface MasterObserver {
 
 	/**
-	 * Called when a request to a master has completed or failed.
+	 * Called once for each master, on the thread that creates the client.
 	 * @param master the master's name
-	 * @param nanos the round trip in nanoseconds
-	 * @param failure the error reply or the connection failure, or {@code null} if the
-	 * request succeeded
+	 * @return the observer of its requests
 	 */
-	default void asked(String master, long nanos, @Nullable Throwable failure) {
+	default Requests requestsTo(String master) {
+		return Requests.NONE;
+	}
+
+	/**
+	 * Observes the requests to one master. The event loop calls it, so it must not block.
+	 */
+	interface Requests {
+
+		/** An observer that does nothing. */
+		Requests NONE = (nanos, failure) -> {
+		};
+
+		/**
+		 * Called when a request has completed or failed.
+		 * @param nanos the round trip in nanoseconds
+		 * @param failure the error reply or the connection failure, or {@code null} if
+		 * the request succeeded
+		 */
+		void completed(long nanos, @Nullable Throwable failure);
+
 	}
 
 }

@@ -27,6 +27,7 @@ import io.github.redlock.Lease;
 import io.github.redlock.LockBusyException;
 import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.RedLockClient;
+import io.github.redlock.RedLockException;
 import io.github.redlock.autoconfigure.RedLockAutoConfiguration;
 import io.github.redlock.test.EmbeddedRedLock;
 import io.github.redlock.test.RedisMaster;
@@ -143,6 +144,45 @@ class RedLockObservationTests {
 	}
 
 	@Test
+	void measuresCancelledAndInterruptedCallersOnce() {
+		this.runner.run((context) -> {
+			RedLockClient redLock = context.getBean(RedLockClient.class);
+			MeterRegistry meters = context.getBean(MeterRegistry.class);
+			try (Lease lease = redLock.lock("a").acquire()) {
+				redLock.lock("a").name("async").acquireAsync().cancel(false);
+				Thread blocking = Thread.ofPlatform()
+					.start(() -> assertThatExceptionOfType(RedLockException.class)
+						.isThrownBy(redLock.lock("a").name("blocking").waitFor(Duration.ofMinutes(1))::acquire));
+				await().until(() -> blocking.getState() == Thread.State.WAITING);
+				blocking.interrupt();
+				blocking.join();
+			}
+			await().ignoreExceptions().until(() -> count(meters, "redlock.acquire", "async", "cancelled") == 1);
+			assertThat(count(meters, "redlock.acquire", "blocking", "cancelled")).isEqualTo(1);
+			assertThat(context.getBean(Contexts.class).stopped).extracting(Observation.Context::getName)
+				.containsExactlyInAnyOrder("redlock.acquire", "redlock.acquire", "redlock.acquire", "redlock.hold");
+		});
+	}
+
+	@Test
+	void holdEndsAsLostIfTheLeaseExpiresWhileItsAcquisitionIsReported() {
+		this.runner.run((context) -> {
+			context.getBean(ObservationRegistry.class).observationConfig().observationFilter((observed) -> {
+				if (observed instanceof AcquireObservationContext acquire) {
+					await().until(acquire.getLease()::isLost);
+				}
+				return observed;
+			});
+			RedLockClient redLock = context.getBean(RedLockClient.class);
+			MeterRegistry meters = context.getBean(MeterRegistry.class);
+			assertThatExceptionOfType(RedLockException.class)
+				.isThrownBy(redLock.lock("slow").lease(Duration.ofSeconds(1)).renew(false)::acquire)
+				.withMessageContaining("ended before it could be returned");
+			await().ignoreExceptions().until(() -> count(meters, "redlock.hold", "none", "lost") == 1);
+		});
+	}
+
+	@Test
 	void tracesBelongToTheCallerAndContainKeysOnlyIfConfigured() {
 		this.runner.run((context) -> assertThat(traced(context.getBean(RedLockClient.class),
 				context.getBean(ObservationRegistry.class), context.getBean(Contexts.class)))
@@ -225,7 +265,8 @@ class RedLockObservationTests {
 			ObservationRegistry registry = context.getBean(ObservationRegistry.class);
 			registry.observationConfig().observationHandler(handler);
 			RedLockClient redLock = context.getBean(RedLockClient.class);
-			Observation.createNotStarted("caller", registry).observe(() -> redLock.lock("a").acquire().close());
+			Observation.createNotStarted("caller", registry)
+				.observe(() -> redLock.lock("a").acquireAsync().join().close());
 			assertThat(handler.failed).isTrue();
 			assertThat(handler.stops).containsExactly("redlock.acquire", "redlock.hold", "caller");
 		});

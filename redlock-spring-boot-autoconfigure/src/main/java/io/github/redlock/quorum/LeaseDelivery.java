@@ -1,0 +1,186 @@
+/*
+ * Copyright 2026 the original author or authors.
+ *
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *      https://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+
+package io.github.redlock.quorum;
+
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.github.redlock.LockBusyException;
+import io.github.redlock.RedLockException;
+import io.github.redlock.quorum.time.EventLoop;
+import io.github.redlock.support.Futures;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers the outcome of an {@link Acquisition} to its caller, and reports it to the
+ * observer and the listeners. These run application code, which may block. They are
+ * therefore called on the caller's thread or on the executor, not on the event loop. A
+ * lease that does not reach the caller is discarded.
+ */
+final class LeaseDelivery {
+
+	private final Acquisition acquisition;
+
+	private final CompletableFuture<HeldLease> outcome;
+
+	private final LeaseNotifier notifier;
+
+	private final QuorumObserver.Acquiring observation;
+
+	/** Whether the observation has ended. */
+	private final AtomicBoolean observed = new AtomicBoolean();
+
+	private final boolean notifiesListeners = LeaseNotifier.reportsLocks();
+
+	// runs on the thread of the caller
+	LeaseDelivery(Acquisition acquisition, LeaseNotifier notifier, QuorumObserver.Acquiring observation) {
+		this.acquisition = acquisition;
+		this.outcome = acquisition.outcome();
+		this.notifier = notifier;
+		this.observation = observation;
+	}
+
+	/**
+	 * Block until the lease is available, and deliver it on this thread.
+	 */
+	HeldLease await() {
+		try {
+			HeldLease lease = this.outcome.get();
+			deliver(lease);
+			return lease;
+		}
+		catch (InterruptedException ex) {
+			cancel(new CancellationException());
+			Thread.currentThread().interrupt();
+			throw LockFailures.interrupted(this.acquisition.keys(), ex);
+		}
+		catch (ExecutionException ex) {
+			Throwable failure = Objects.requireNonNull(ex.getCause());
+			reportFailure(failure);
+			throw LockFailures.rethrowable(failure, this.acquisition.keys());
+		}
+	}
+
+	/**
+	 * Deliver the outcome on the executor.
+	 * @param result receives the lease or the unwrapped refusal; a caller that completes
+	 * it first cancels the acquisition
+	 */
+	void completeAsync(CompletableFuture<? super HeldLease> result) {
+		Futures.cancelAfter(result, this.outcome);
+		this.outcome.handleAsync((lease, failure) -> {
+			complete(result, lease, failure);
+			return null;
+		}, this.notifier.callbacks()).exceptionally((failure) -> {
+			abort(result, Futures.unwrap(failure));
+			return null;
+		});
+	}
+
+	private void complete(CompletableFuture<? super HeldLease> result, HeldLease lease, @Nullable Throwable failure) {
+		if (result.isDone()) {
+			// thousands may be cancelled at once, and stack traces are expensive
+			cancel((failure instanceof CancellationException existing) ? existing : new CancellationException());
+		}
+		else if (failure != null) {
+			reportFailure(failure);
+			result.completeExceptionally(failure);
+		}
+		else {
+			deliver(lease);
+			if (!result.complete(lease)) {
+				lease.discard();
+			}
+		}
+	}
+
+	// the delivery has failed, or the executor has rejected it
+	private void abort(CompletableFuture<? super HeldLease> result, Throwable failure) {
+		result.completeExceptionally(failure);
+		this.outcome.thenAccept((lease) -> {
+			// a rejected task may have run nevertheless, and delivered this lease
+			if (result.isCompletedExceptionally() || result.join() != lease) {
+				lease.discard();
+			}
+		});
+		observeFailure(failure);
+	}
+
+	/**
+	 * Mark a lease as delivered, and report it.
+	 * @throws RedLockException if the lease has ended, or the shutdown has begun
+	 */
+	private void deliver(HeldLease lease) {
+		try {
+			if (lease.deliver(this.notifiesListeners)) {
+				reportSuccess(lease);
+			}
+			// the report may have taken longer than the lease
+			if (!lease.isDelivered() || !lease.isValid()) {
+				throw this.notifier.isShutDown() ? LockFailures.shutDown(lease.keys())
+						: LockFailures.expired(lease.keys());
+			}
+		}
+		catch (RuntimeException | Error ex) {
+			lease.discard();
+			observeFailure(ex);
+			throw ex;
+		}
+	}
+
+	/**
+	 * Cancel the acquisition, or discard its lease if it has already succeeded.
+	 */
+	void cancel(CancellationException cause) {
+		if (!this.outcome.completeExceptionally(cause)) {
+			this.outcome.thenAccept(HeldLease::discard);
+		}
+		observeFailure(cause);
+	}
+
+	private void reportSuccess(HeldLease lease) {
+		if (this.observed.compareAndSet(false, true)) {
+			lease.observeWith(this.observation.acquired(lease, this.acquisition.rounds()));
+		}
+		if (this.notifiesListeners) {
+			this.notifier.acquired(lease);
+		}
+	}
+
+	private void reportFailure(Throwable failure) {
+		observeFailure(failure);
+		if (this.notifiesListeners && failure instanceof LockBusyException busy) {
+			this.notifier.busy(busy);
+		}
+	}
+
+	private void observeFailure(Throwable failure) {
+		try {
+			if (this.observed.compareAndSet(false, true)) {
+				this.observation.failed(failure, this.acquisition.rounds());
+			}
+		}
+		catch (RuntimeException | Error ex) {
+			// it must not replace the failure that the caller receives
+			EventLoop.logFailure(ex);
+		}
+	}
+
+}
