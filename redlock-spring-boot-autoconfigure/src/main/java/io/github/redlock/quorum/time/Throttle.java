@@ -94,7 +94,9 @@ final class Throttle {
 				this.failed = true;
 				throw ex;
 			}
-			task.run();
+			finally {
+				task.run();
+			}
 		});
 	}
 
@@ -104,9 +106,11 @@ final class Throttle {
 		State before = this.state
 			.getAndUpdate((state) -> (empty && state.top == null) ? state.freePlace() : state.withoutArrivals());
 		enqueue(before.top);
-		Runnable next = (this.releases.isEmpty() ? this.callers : this.releases).poll();
-		if (next != null) {
-			admit(next);
+		Queue<Runnable> waiting = this.releases.isEmpty() ? this.callers : this.releases;
+		if (!waiting.isEmpty()) {
+			admit(waiting.element());
+			// only now, so that a failure does not lose it
+			waiting.remove();
 		}
 	}
 
