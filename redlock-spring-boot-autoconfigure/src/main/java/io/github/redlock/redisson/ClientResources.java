@@ -65,8 +65,8 @@ final class ClientResources {
 
 	private final CallbackPool callbacks = new CallbackPool(new DaemonThreadFactory("redlock-callback"));
 
-	/** Whether the engine uses the thread of the connections. Confined to that thread. */
-	private boolean engineRuns;
+	/** Whether the thread of the connections is running a turn. Confined to it. */
+	private boolean inEngineTurn;
 
 	private volatile boolean closed;
 
@@ -105,15 +105,15 @@ final class ClientResources {
 	private void runTurn(Runnable turn) {
 		EventExecutor thread = this.eventLoops.next();
 		Runnable work = () -> {
-			this.engineRuns = true;
+			this.inEngineTurn = true;
 			try {
 				turn.run();
 			}
 			finally {
-				this.engineRuns = false;
+				this.inEngineTurn = false;
 			}
 		};
-		if (thread.inEventLoop() && this.engineRuns && !thread.isShuttingDown()) {
+		if (thread.inEventLoop() && this.inEngineTurn && !thread.isShuttingDown()) {
 			// Netty reads the connections before a newly scheduled task, whereas it would
 			// execute ordinary ones for up to a second without reading
 			thread.schedule(work, 0, TimeUnit.NANOSECONDS).addListener((scheduled) -> {
