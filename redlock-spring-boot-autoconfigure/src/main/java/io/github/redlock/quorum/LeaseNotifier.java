@@ -127,15 +127,10 @@ final class LeaseNotifier {
 		return CompletableFuture.allOf(callbacks.stream().map(this::begin).toArray(CompletableFuture[]::new));
 	}
 
+	// the loss must be reported even if the executor rejects the task
 	private CompletableFuture<?> begin(Runnable callback) {
-		try {
-			return CompletableFuture.runAsync(callback, this.callbacks::executeUrgent);
-		}
-		catch (RuntimeException | Error ex) {
-			// the executor rejected the task, but the loss must be reported
-			callback.run();
-			return Futures.done();
-		}
+		return CompletableFuture.runAsync(callback,
+				(task) -> Futures.executeOrRun(this.callbacks::executeUrgent, task));
 	}
 
 	static void run(Runnable action, HeldLease lease) {

@@ -26,6 +26,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -78,6 +79,25 @@ public final class Futures {
 		catch (InterruptedException ex) {
 			executor.shutdownNow();
 			Thread.currentThread().interrupt();
+		}
+	}
+
+	/**
+	 * Run a task exactly once: on an executor, or on this thread if that fails. A thread
+	 * pool may queue a task and then fail to start a thread, but run the task later.
+	 */
+	public static void executeOrRun(Executor executor, Runnable task) {
+		AtomicBoolean begun = new AtomicBoolean();
+		Runnable once = () -> {
+			if (begun.compareAndSet(false, true)) {
+				task.run();
+			}
+		};
+		try {
+			executor.execute(once);
+		}
+		catch (RuntimeException | Error ex) {
+			once.run();
 		}
 	}
 

@@ -66,17 +66,10 @@ public final class LogWriter {
 		if (!this.backlog.tryAcquire()) {
 			return false;
 		}
-		try {
-			this.writer.execute(() -> {
-				this.backlog.release();
-				entry.run();
-			});
-		}
-		catch (OutOfMemoryError ex) {
-			// the system has no further thread at the moment
+		Futures.executeOrRun(this.writer, () -> {
 			this.backlog.release();
-			return false;
-		}
+			entry.run();
+		});
 		return true;
 	}
 

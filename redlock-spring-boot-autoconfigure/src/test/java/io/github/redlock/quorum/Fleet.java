@@ -37,6 +37,7 @@ import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.TimedReply;
 import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.round.QuorumSettings;
+import io.github.redlock.quorum.time.CallbackExecutor;
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
 
@@ -107,10 +108,19 @@ final class Fleet {
 		return new EventLoop(Runnable::run, this.time::schedule, () -> 0);
 	}
 
+	QuorumLocks startWithCallbacksOn(CallbackExecutor callbacks) {
+		return start("process", this.time, newLoop(), QuorumObserver.NONE, callbacks);
+	}
+
 	QuorumLocks start(String name, Clocks clocks, EventLoop loop, QuorumObserver observer) {
+		return start(name, clocks, loop, observer, Runnable::run);
+	}
+
+	private QuorumLocks start(String name, Clocks clocks, EventLoop loop, QuorumObserver observer,
+			CallbackExecutor callbacks) {
 		Quorum quorum = Quorum.of(this.servers.stream().map(PausedWorld::node).toList(), DEFAULTS, clocks, loop,
 				QuorumObserver.NONE);
-		return new QuorumLocks(quorum, name, this.random, Runnable::run, List.of(), observer);
+		return new QuorumLocks(quorum, name, this.random, callbacks, List.of(), observer);
 	}
 
 	void raiseLatencyTo(Duration latency) {

@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -137,6 +139,25 @@ class UnexpectedErrorTests {
 		assertThat(first).isCompletedExceptionally();
 		assertThat(successor).isCompleted();
 		assertThat(causes).containsExactly("expected");
+	}
+
+	@Test
+	void lossIsReportedOnceIfTheExecutorQueuesItsCallbackAndThenFails() {
+		PausedWorld world = new PausedWorld();
+		AtomicBoolean starved = new AtomicBoolean();
+		QuorumLocks locks = new Fleet(world, FAST).startWithCallbacksOn((callback) -> {
+			world.schedule(callback, Duration.ZERO);
+			if (starved.get()) {
+				throw new OutOfMemoryError("unable to create native thread");
+			}
+		});
+		CompletableFuture<Lease> lease = locks.acquireAsync(KEYS, OPTIONS.withRenew(false));
+		world.run(Duration.ofMillis(10));
+		AtomicInteger reports = new AtomicInteger();
+		lease.join().onLost(reports::incrementAndGet);
+		starved.set(true);
+		world.run(OPTIONS.lease().multipliedBy(2));
+		assertThat(reports).hasValue(1);
 	}
 
 	private static List<String> causesLoggedDuring(Runnable action) {

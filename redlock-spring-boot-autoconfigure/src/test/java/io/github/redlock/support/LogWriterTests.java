@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.AfterEach;
@@ -69,6 +70,22 @@ class LogWriterTests {
 		close();
 		runOnDecoratedThread(() -> log(1));
 		assertThat(this.written).containsExactly(1);
+	}
+
+	@Test
+	void writesAnEntryOnceIfItIsQueuedButNoThreadCanStart() throws InterruptedException {
+		AtomicInteger attempts = new AtomicInteger();
+		LogWriter starved = new LogWriter((task) -> switch (attempts.incrementAndGet()) {
+			// the executor then queues the entry, as if its thread were just ending
+			case 1 -> null;
+			case 2 -> throw new OutOfMemoryError("unable to create native thread");
+			default -> new Thread(task);
+		});
+		Thread thread = starved.decorate(Thread::new).newThread(() -> IntStream.of(1, 2).forEach(this::log));
+		thread.start();
+		thread.join();
+		starved.close();
+		assertThat(this.written).containsExactly(1, 2);
 	}
 
 	private void logWhileTheAppenderBlocks(int entries) throws InterruptedException {
