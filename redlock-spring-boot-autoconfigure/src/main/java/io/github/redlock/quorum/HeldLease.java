@@ -101,7 +101,7 @@ final class HeldLease implements Lease {
 		return isDelivered();
 	}
 
-	void observeWith(QuorumObserver.Holding observation) {
+	void reportRenewalsTo(QuorumObserver.Holding observation) {
 		this.observation = observation;
 	}
 
@@ -351,7 +351,6 @@ final class HeldLease implements Lease {
 		}
 		finally {
 			this.ended.complete(null);
-			this.observation.released();
 			this.notifier.released(this);
 		}
 	}

@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delivers the outcome of an {@link Acquisition} to its caller, and reports it to the
  * observer and the listeners. These run application code, which may block. They are
- * therefore called on the caller's thread or on the executor, not on the event loop. A
- * lease that does not reach the caller is discarded.
+ * therefore called on the caller's thread or on the executor, not on the event loop. The
+ * exception is an executor that cannot start a thread. A lease that does not reach the
+ * caller is discarded.
  */
 final class LeaseDelivery {
 
@@ -111,7 +112,7 @@ final class LeaseDelivery {
 		}
 	}
 
-	// the delivery has failed, or the executor has rejected it
+	// complete() has thrown an exception, or the executor has rejected it
 	private void abort(CompletableFuture<? super HeldLease> result, Throwable failure) {
 		result.completeExceptionally(failure);
 		this.outcome.thenAccept((lease) -> {
@@ -124,23 +125,25 @@ final class LeaseDelivery {
 	}
 
 	/**
-	 * Mark a lease as delivered, and report it.
+	 * Deliver a lease, or else discard it.
 	 * @throws RedLockException if the lease has ended, or the shutdown has begun
 	 */
 	private void deliver(HeldLease lease) {
 		try {
-			if (lease.deliver(this.notifiesListeners)) {
-				reportSuccess(lease);
+			// first, so that the lease still counts as unused while a handler blocks
+			observeSuccess(lease);
+			boolean delivered = lease.deliver(this.notifiesListeners);
+			if (delivered && this.notifiesListeners) {
+				this.notifier.acquired(lease);
 			}
-			// the report may have taken longer than the lease
-			if (!lease.isDelivered() || !lease.isValid()) {
+			// the listeners may have taken longer than the lease
+			if (!delivered || !lease.isValid()) {
 				throw this.notifier.isShutDown() ? LockFailures.shutDown(lease.keys())
 						: LockFailures.expired(lease.keys());
 			}
 		}
 		catch (RuntimeException | Error ex) {
 			lease.discard();
-			observeFailure(ex);
 			throw ex;
 		}
 	}
@@ -155,20 +158,31 @@ final class LeaseDelivery {
 		observeFailure(cause);
 	}
 
-	private void reportSuccess(HeldLease lease) {
-		if (this.observed.compareAndSet(false, true)) {
-			lease.observeWith(this.observation.acquired(lease, this.acquisition.rounds()));
-		}
-		if (this.notifiesListeners) {
-			this.notifier.acquired(lease);
-		}
-	}
-
 	private void reportFailure(Throwable failure) {
 		observeFailure(failure);
 		if (this.notifiesListeners && failure instanceof LockBusyException busy) {
 			this.notifier.busy(busy);
 		}
+	}
+
+	private void observeSuccess(HeldLease lease) {
+		if (this.observed.compareAndSet(false, true)) {
+			QuorumObserver.Holding holding = this.observation.acquired(lease, this.acquisition.rounds());
+			if (holding != QuorumObserver.Holding.NONE) {
+				observe(lease, holding);
+			}
+		}
+	}
+
+	// the lease may have ended already, in which case this thread reports that
+	private static void observe(HeldLease lease, QuorumObserver.Holding holding) {
+		lease.reportRenewalsTo(holding);
+		lease.onLost(() -> holding.ended(true));
+		lease.ended().thenRun(() -> {
+			if (!lease.isLost()) {
+				holding.ended(false);
+			}
+		});
 	}
 
 	private void observeFailure(Throwable failure) {

@@ -50,7 +50,7 @@ public interface QuorumObserver extends MasterObserver {
 		};
 
 		/**
-		 * Called right before the caller receives the lease.
+		 * Called when the lock was acquired, before the caller receives the lease.
 		 * @param rounds the number of rounds; zero if the lock was handed over within
 		 * this process
 		 * @return the observer of this lease
@@ -70,7 +70,7 @@ public interface QuorumObserver extends MasterObserver {
 	}
 
 	/**
-	 * Observes a lease until it ends. For a loss, it registers with {@link Lease#onLost}.
+	 * Observes a lease until it ends.
 	 */
 	interface Holding {
 
@@ -87,9 +87,10 @@ public interface QuorumObserver extends MasterObserver {
 		}
 
 		/**
-		 * Called on the thread that has closed the lease while it was valid.
+		 * Called once when the lease has ended.
+		 * @param lost whether it was lost, rather than released
 		 */
-		default void released() {
+		default void ended(boolean lost) {
 		}
 
 	}

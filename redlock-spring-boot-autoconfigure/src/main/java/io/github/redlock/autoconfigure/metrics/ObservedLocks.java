@@ -129,9 +129,7 @@ final class ObservedLocks implements QuorumObserver {
 				try {
 					Observation hold = Observation.createNotStarted(ObservedLocks.this.holdConvention,
 							ObservedLocks.this.defaultHoldConvention, () -> held, ObservedLocks.this.registry);
-					ObservedHolding holding = new ObservedHolding(hold.start(), held);
-					lease.onLost(() -> holding.end(true));
-					return holding;
+					return new ObservedHolding(hold.start(), held);
 				}
 				finally {
 					logFailure(scope::close);
@@ -172,11 +170,7 @@ final class ObservedLocks implements QuorumObserver {
 		}
 
 		@Override
-		public void released() {
-			end(false);
-		}
-
-		private void end(boolean lost) {
+		public void ended(boolean lost) {
 			logFailure(() -> {
 				this.context.end(lost);
 				this.observation.stop();

@@ -17,11 +17,14 @@
 package io.github.redlock.autoconfigure.metrics;
 
 import java.time.Duration;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
 import io.github.redlock.Lease;
 import io.github.redlock.RedLockClient;
+import io.github.redlock.RedLockListener;
 import io.github.redlock.autoconfigure.RedLockAutoConfiguration;
 import io.github.redlock.test.EmbeddedRedLock;
 import io.github.redlock.test.RedisMasters;
@@ -44,7 +47,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests that a blocked observation handler or meter registry costs no lease.
+ * Tests that a blocked observation handler or meter registry costs no other lease.
  */
 @Tag("slow")
 @EmbeddedRedLock
@@ -72,6 +75,7 @@ class BlockedObservationTests {
 
 	@AfterEach
 	void heal() {
+		this.unblocked.complete(null);
 		this.masters.heal();
 	}
 
@@ -122,28 +126,72 @@ class BlockedObservationTests {
 		});
 	}
 
-	private void whileALeaseStaysValid(Consumer<RedLockClient> scenario) {
-		new ApplicationContextRunner()
+	@Test
+	void listenersAreNotNotifiedOfALeaseThatExpiresWhileAHandlerBlocks() {
+		RecordingListener listener = new RecordingListener();
+		runner().withBean(RedLockListener.class, () -> listener).run((context) -> {
+			RedLockClient redLock = context.getBean(RedLockClient.class);
+			blockAt("stop redlock.acquire acquired");
+			CompletableFuture<Lease> call = redLock.lock("expired")
+				.lease(LEASE)
+				.waitFor(TIMEOUT)
+				.renew(false)
+				.acquireAsync();
+			assertThat(this.blocked).succeedsWithin(TIMEOUT);
+			await().until(() -> redLock.inspect("expired").isEmpty());
+			this.unblocked.complete(null);
+			assertThat(call).failsWithin(TIMEOUT)
+				.withThrowableThat()
+				.withMessageContaining("ended before it could be returned");
+			assertOneHoldEnds("lost");
+		});
+		assertThat(listener.events).isEmpty();
+	}
+
+	@Test
+	void shutdownWhileAHandlerBlocksReleasesTheUnusedLock() {
+		runner().run((context) -> {
+			RedLockClient redLock = context.getBean(RedLockClient.class);
+			blockAt("stop redlock.acquire acquired");
+			CompletableFuture<Lease> call = CompletableFuture
+				.supplyAsync(redLock.lock("unused").waitFor(TIMEOUT)::acquire);
+			assertThat(this.blocked).succeedsWithin(TIMEOUT);
+			context.close();
+			this.unblocked.complete(null);
+			assertThat(call).failsWithin(TIMEOUT).withThrowableThat().withMessageContaining("shutting down");
+		});
+		runner().run((context) -> assertThat(context.getBean(RedLockClient.class).inspect("unused")).isEmpty());
+		assertOneHoldEnds("released");
+	}
+
+	private void assertOneHoldEnds(String outcome) {
+		await().ignoreExceptions()
+			.until(() -> this.meters.get("redlock.hold").tag("redlock.outcome", outcome).timer().count() == 1);
+	}
+
+	private ApplicationContextRunner runner() {
+		return new ApplicationContextRunner()
 			.withConfiguration(
 					AutoConfigurations.of(RedLockAutoConfiguration.class, RedLockObservationAutoConfiguration.class))
 			.withBean(MeterRegistry.class, () -> this.meters)
 			.withBean(ObservationRegistry.class, () -> this.observations)
-			.withPropertyValues("redlock.nodes=" + this.masters.nodes(), "redlock.recovery.quarantine=300ms")
-			.run((context) -> {
-				RedLockClient redLock = context.getBean(RedLockClient.class);
-				Lease lease = redLock.lock("held").lease(LEASE).waitFor(TIMEOUT).acquire();
-				try {
-					scenario.accept(redLock);
-					assertThat(this.blocked).succeedsWithin(TIMEOUT);
-					await().during(LEASE.multipliedBy(3).dividedBy(2))
-						.atMost(LEASE.multipliedBy(3))
-						.until(lease::isValid);
-				}
-				finally {
-					this.unblocked.complete(null);
-					lease.close();
-				}
-			});
+			.withPropertyValues("redlock.nodes=" + this.masters.nodes(), "redlock.recovery.quarantine=300ms");
+	}
+
+	private void whileALeaseStaysValid(Consumer<RedLockClient> scenario) {
+		runner().run((context) -> {
+			RedLockClient redLock = context.getBean(RedLockClient.class);
+			Lease lease = redLock.lock("held").lease(LEASE).waitFor(TIMEOUT).acquire();
+			try {
+				scenario.accept(redLock);
+				assertThat(this.blocked).succeedsWithin(TIMEOUT);
+				await().during(LEASE.multipliedBy(3).dividedBy(2)).atMost(LEASE.multipliedBy(3)).until(lease::isValid);
+			}
+			finally {
+				this.unblocked.complete(null);
+				lease.close();
+			}
+		});
 	}
 
 	private void blockAt(String step) {
@@ -164,6 +212,22 @@ class BlockedObservationTests {
 	private void block() {
 		this.blocked.complete(null);
 		this.unblocked.join();
+	}
+
+	private static final class RecordingListener implements RedLockListener {
+
+		private final Queue<String> events = new ConcurrentLinkedQueue<>();
+
+		@Override
+		public void acquired(Lease lease) {
+			this.events.add("acquired");
+		}
+
+		@Override
+		public void lost(Lease lease) {
+			this.events.add("lost");
+		}
+
 	}
 
 	private final class BlockingHandler implements ObservationHandler<Observation.Context> {

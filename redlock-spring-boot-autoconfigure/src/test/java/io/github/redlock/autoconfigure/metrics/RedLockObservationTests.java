@@ -165,24 +165,6 @@ class RedLockObservationTests {
 	}
 
 	@Test
-	void holdEndsAsLostIfTheLeaseExpiresWhileItsAcquisitionIsReported() {
-		this.runner.run((context) -> {
-			context.getBean(ObservationRegistry.class).observationConfig().observationFilter((observed) -> {
-				if (observed instanceof AcquireObservationContext acquire) {
-					await().until(acquire.getLease()::isLost);
-				}
-				return observed;
-			});
-			RedLockClient redLock = context.getBean(RedLockClient.class);
-			MeterRegistry meters = context.getBean(MeterRegistry.class);
-			assertThatExceptionOfType(RedLockException.class)
-				.isThrownBy(redLock.lock("slow").lease(Duration.ofSeconds(1)).renew(false)::acquire)
-				.withMessageContaining("ended before it could be returned");
-			await().ignoreExceptions().until(() -> count(meters, "redlock.hold", "none", "lost") == 1);
-		});
-	}
-
-	@Test
 	void tracesBelongToTheCallerAndContainKeysOnlyIfConfigured() {
 		this.runner.run((context) -> assertThat(traced(context.getBean(RedLockClient.class),
 				context.getBean(ObservationRegistry.class), context.getBean(Contexts.class)))
