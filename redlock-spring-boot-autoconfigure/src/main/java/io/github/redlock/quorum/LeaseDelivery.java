@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delivers the outcome of an {@link Acquisition} to its caller, and reports it to the
  * observer and the listeners. These run application code, which may block. They are
- * therefore called on the caller's thread or on the executor, not on the event loop. The
- * exception is an executor that cannot start a thread. A lease that does not reach the
- * caller is discarded.
+ * therefore called on the caller's thread or on the executor, not on the event loop. That
+ * fails only if no thread can be started. A lease that does not reach the caller is
+ * discarded.
  */
 final class LeaseDelivery {
 
@@ -152,8 +152,9 @@ final class LeaseDelivery {
 	 * Cancel the acquisition, or discard its lease if it has already succeeded.
 	 */
 	void cancel(CancellationException cause) {
-		if (!this.outcome.completeExceptionally(cause)) {
-			this.outcome.thenAccept(HeldLease::discard);
+		this.outcome.completeExceptionally(cause);
+		if (!this.outcome.isCompletedExceptionally()) {
+			this.outcome.resultNow().discard();
 		}
 		observeFailure(cause);
 	}
