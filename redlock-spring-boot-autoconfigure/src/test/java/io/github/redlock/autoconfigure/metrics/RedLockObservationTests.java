@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.FutureTask;
 
 import io.github.redlock.Lease;
 import io.github.redlock.LockBusyException;
@@ -150,12 +151,13 @@ class RedLockObservationTests {
 			MeterRegistry meters = context.getBean(MeterRegistry.class);
 			try (Lease lease = redLock.lock("a").acquire()) {
 				redLock.lock("a").name("async").acquireAsync().cancel(false);
-				Thread blocking = Thread.ofPlatform()
-					.start(() -> assertThatExceptionOfType(RedLockException.class)
-						.isThrownBy(redLock.lock("a").name("blocking").waitFor(Duration.ofMinutes(1))::acquire));
+				FutureTask<Lease> call = new FutureTask<>(
+						redLock.lock("a").name("blocking").waitFor(Duration.ofMinutes(1))::acquire);
+				Thread blocking = Thread.ofPlatform().start(call);
 				await().until(() -> blocking.getState() == Thread.State.WAITING);
 				blocking.interrupt();
 				blocking.join();
+				assertThat(call.exceptionNow()).isInstanceOf(RedLockException.class);
 			}
 			await().ignoreExceptions().until(() -> count(meters, "redlock.acquire", "async", "cancelled") == 1);
 			assertThat(count(meters, "redlock.acquire", "blocking", "cancelled")).isEqualTo(1);
