@@ -37,8 +37,9 @@ import org.jspecify.annotations.Nullable;
  * Calls, replies and timeouts all arrive here as tasks. A task never runs inside another
  * one, and must not block. Thread-safe.
  * <p>
- * A burst of callers must not delay renewals, replies and releases. A {@link Throttle}
- * therefore limits how many of their tasks are ahead of another one.
+ * Tasks run in the order of their submission. But a burst of callers must not delay
+ * renewals and replies, so their tasks are <i>throttled</i>: only a few are ready at a
+ * time. The others wait in two backlogs, of which the releases go first.
  */
 public final class EventLoop implements Executor, Timer {
 
@@ -50,11 +51,26 @@ public final class EventLoop implements Executor, Timer {
 	/** It also ends after so many tasks. */
 	private static final int MAX_TASKS_IN_A_ROW = 256;
 
-	private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-
-	private final Throttle throttle = new Throttle(this);
+	/**
+	 * How many throttled tasks are ready at most. A release waits behind them while its
+	 * lock is idle, so a larger limit would slow down hand-overs beside failing callers.
+	 */
+	private static final int MAX_THROTTLED = 4;
 
 	private final AtomicBoolean running = new AtomicBoolean();
+
+	/** Other threads add tasks only here. The loop moves them to the queues below. */
+	private final Queue<Task> submitted = new ConcurrentLinkedQueue<>();
+
+	// linked, since an ArrayDeque loses its elements if it has no memory to grow
+	private final Queue<Task> ready = new ConcurrentLinkedQueue<>();
+
+	private final Queue<Task> releaseBacklog = new ConcurrentLinkedQueue<>();
+
+	private final Queue<Task> callerBacklog = new ConcurrentLinkedQueue<>();
+
+	/** How many of the ready tasks are throttled. */
+	private int throttled;
 
 	private final Executor thread;
 
@@ -77,8 +93,7 @@ public final class EventLoop implements Executor, Timer {
 
 	@Override
 	public void execute(Runnable task) {
-		this.tasks.add(task);
-		start();
+		add(new Task(task, null));
 	}
 
 	/**
@@ -86,16 +101,21 @@ public final class EventLoop implements Executor, Timer {
 	 * arrive, retry or time out at once, other tasks overtake them.
 	 */
 	public void executeForCaller(Runnable task) {
-		this.throttle.executeForCaller(task);
+		add(new Task(task, this.callerBacklog));
 	}
 
 	/**
 	 * Run a task that gives up a lock, or a place in its queue. It is throttled like the
-	 * tasks of {@link #executeForCaller}, but overtakes those that the throttle holds
-	 * back. Releases keep their order, and no later task of a caller overtakes them.
+	 * tasks of {@link #executeForCaller}, but overtakes their backlog. Releases keep
+	 * their order, and no later task of a caller overtakes them.
 	 */
 	public void executeRelease(Runnable task) {
-		this.throttle.executeRelease(task);
+		add(new Task(task, this.releaseBacklog));
+	}
+
+	private void add(Task task) {
+		this.submitted.add(task);
+		start();
 	}
 
 	/**
@@ -205,8 +225,9 @@ public final class EventLoop implements Executor, Timer {
 	private void runTasks() {
 		try {
 			long start = this.nanoTime.getAsLong();
-			for (int i = 0; i < MAX_TASKS_IN_A_ROW && !this.tasks.isEmpty(); i++) {
-				this.tasks.remove().run();
+			for (int i = 0; i < MAX_TASKS_IN_A_ROW && hasTasks(); i++) {
+				sortSubmittedTasks();
+				takeReadyTask().run();
 				if (this.nanoTime.getAsLong() - start >= MAX_TURN_NANOS) {
 					break;
 				}
@@ -217,10 +238,55 @@ public final class EventLoop implements Executor, Timer {
 		}
 		finally {
 			this.running.set(false);
-			if (!this.tasks.isEmpty()) {
+			if (hasTasks()) {
 				start();
 			}
 		}
+	}
+
+	// there is a backlog only while throttled tasks are ready
+	private boolean hasTasks() {
+		return !this.ready.isEmpty() || !this.submitted.isEmpty();
+	}
+
+	private void sortSubmittedTasks() {
+		for (Task task = this.submitted.peek(); task != null; task = this.submitted.peek()) {
+			if (task.backlog != null && this.throttled == MAX_THROTTLED) {
+				task.backlog.add(task);
+			}
+			else {
+				makeReady(task);
+			}
+			// last, so that a lack of memory loses no task
+			this.submitted.remove();
+		}
+	}
+
+	private void makeReady(Task task) {
+		this.ready.add(task);
+		this.throttled += (task.backlog != null) ? 1 : 0;
+	}
+
+	// a throttled task makes room for the next one in a backlog
+	private Runnable takeReadyTask() {
+		if (this.ready.element().backlog != null) {
+			Queue<Task> backlog = this.releaseBacklog.isEmpty() ? this.callerBacklog : this.releaseBacklog;
+			if (!backlog.isEmpty()) {
+				makeReady(backlog.element());
+				backlog.remove();
+			}
+			this.throttled--;
+		}
+		return this.ready.remove().code;
+	}
+
+	/**
+	 * A submitted task.
+	 *
+	 * @param code what it runs
+	 * @param backlog where it may have to wait, or {@code null} if it is not throttled
+	 */
+	private record Task(Runnable code, @Nullable Queue<Task> backlog) {
 	}
 
 }
