@@ -39,6 +39,7 @@ import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.Moment;
 import io.github.redlock.quorum.time.Timer;
 import io.github.redlock.support.Futures;
+import io.github.redlock.support.StackGuard;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -181,6 +182,7 @@ final class HeldLease implements Lease {
 
 	@Override
 	public void holdBetween(Duration atLeast, Duration atMost) {
+		StackGuard.requireRoomForRequest();
 		LockOptions.requireRequestedHold(atLeast, atMost);
 		// the age is read last, so it is never below the time by the monotonic clock
 		if (this.state
@@ -192,6 +194,7 @@ final class HeldLease implements Lease {
 
 	@Override
 	public void renew() {
+		StackGuard.requireRoomForRequest();
 		CompletableFuture<Boolean> renewed = this.quorum.loop().submit(this.keeper::renew);
 		// the requests have timeouts of their own, which leave out delays in this process
 		Futures.awaitQuietly(renewed, remaining());
@@ -339,6 +342,7 @@ final class HeldLease implements Lease {
 	}
 
 	private CompletableFuture<Void> beginClose(boolean used) {
+		StackGuard.requireRoomForRelease();
 		if (!this.state.close()) {
 			// reports an expiry; a lease that is already closed or lost stays as it is
 			lose();

@@ -45,6 +45,7 @@ import io.github.redlock.quorum.time.CallbackExecutor;
 import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.support.Futures;
+import io.github.redlock.support.StackGuard;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -158,6 +159,7 @@ public final class QuorumLocks implements AutoCloseable {
 	 * {@link QuorumUnavailableException} if too few masters answer.
 	 */
 	public CompletableFuture<@Nullable LockHolder> inspect(String key) {
+		StackGuard.requireRoomForRequest();
 		return Futures.continuedOn(this.loop.submitForCaller(() -> this.inspection.holder(key)),
 				this.notifier.callbacks());
 	}
@@ -234,6 +236,7 @@ public final class QuorumLocks implements AutoCloseable {
 	}
 
 	private LeaseDelivery begin(List<String> keys, LockOptions options) {
+		StackGuard.requireRoomForRequest();
 		options.requireWithin(this.quorum.settings().maxLease());
 		Acquisition acquisition = new Acquisition(this.context, keys, options);
 		LeaseDelivery delivery = new LeaseDelivery(acquisition, this.notifier, this.observer.acquiring(keys, options));

@@ -29,6 +29,7 @@ import io.github.redlock.LockBusyException;
 import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.RedLockClient.LockSpec;
 import io.github.redlock.support.Futures;
+import io.github.redlock.support.StackGuard;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,6 +88,7 @@ final class ReentrantLeases {
 	}
 
 	private <T extends @Nullable Object> CompletableFuture<T> acquire(Attempt<T> attempt) {
+		StackGuard.requireRoomForRequest();
 		if (reenter(attempt)) {
 			attempt.complete(true);
 		}

@@ -30,6 +30,7 @@ import java.util.function.Supplier;
 
 import io.github.redlock.support.Futures;
 import io.github.redlock.support.Loggers;
+import io.github.redlock.support.StackGuard;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -209,8 +210,9 @@ public final class EventLoop implements Executor, Timer {
 		return null;
 	}
 
+	// if the stack is nearly full, the next task starts the loop; one follows regularly
 	private void start() {
-		if (!this.running.get() && this.running.compareAndSet(false, true)) {
+		if (!this.running.get() && StackGuard.hasRoomForHandOff() && this.running.compareAndSet(false, true)) {
 			try {
 				this.thread.execute(this::runTasks);
 			}
