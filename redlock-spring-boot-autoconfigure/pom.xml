@@ -311,6 +311,8 @@
 						<configuration>
 							<!-- it has the paths of this machine, which must not be in the jar -->
 							<argumentFileName>../builddef.lst</argumentFileName>
+							<!-- the library itself has no locked methods -->
+							<Xlint>adviceDidNotMatch=ignore</Xlint>
 						</configuration>
 					</execution>
 				</executions>

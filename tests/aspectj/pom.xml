@@ -49,6 +49,18 @@
 	<build>
 		<plugins>
 			<plugin>
+				<groupId>org.apache.maven.plugins</groupId>
+				<artifactId>maven-compiler-plugin</artifactId>
+				<executions>
+					<execution>
+						<id>default-compile</id>
+						<configuration>
+							<outputDirectory>${project.build.directory}/plain-classes</outputDirectory>
+						</configuration>
+					</execution>
+				</executions>
+			</plugin>
+			<plugin>
 				<groupId>dev.aspectj</groupId>
 				<artifactId>aspectj-maven-plugin</artifactId>
 				<executions>
@@ -65,7 +77,9 @@
 									<artifactId>redlock-spring-boot-autoconfigure</artifactId>
 								</aspectLibrary>
 							</aspectLibraries>
-							<outputDirectory>${project.build.directory}/woven-classes</outputDirectory>
+							<weaveDirectories>
+								<weaveDirectory>${project.build.directory}/plain-classes</weaveDirectory>
+							</weaveDirectories>
 						</configuration>
 					</execution>
 				</executions>
@@ -90,17 +104,12 @@
 				</configuration>
 				<executions>
 					<execution>
-						<id>default-test</id>
-						<configuration>
-							<classesDirectory>${project.build.directory}/woven-classes</classesDirectory>
-						</configuration>
-					</execution>
-					<execution>
 						<id>load-time-weaving-test</id>
 						<goals>
 							<goal>test</goal>
 						</goals>
 						<configuration>
+							<classesDirectory>${project.build.directory}/plain-classes</classesDirectory>
 							<argLine>${test.jvm} -javaagent:${org.aspectj:aspectjweaver:jar}</argLine>
 						</configuration>
 					</execution>
