@@ -95,14 +95,6 @@ public class RedLockProperties {
 	private Duration maxLease = Duration.ofMinutes(1);
 
 	/**
-	 * Time that a waiting caller leaves a lock free after another caller in this instance
-	 * has released it, up to a second. Set it to 50ms while plain Redisson clients
-	 * compete for keys that are always wanted, or they starve. It reduces the throughput
-	 * of all contended locks.
-	 */
-	private Duration batchPause = Duration.ZERO;
-
-	/**
 	 * Name of this instance, such as 'orders@node-7:4711'. Callers that wait for its
 	 * locks report it.
 	 */
@@ -185,14 +177,6 @@ public class RedLockProperties {
 
 	public void setConnectTimeout(Duration connectTimeout) {
 		this.connectTimeout = connectTimeout;
-	}
-
-	public Duration getBatchPause() {
-		return this.batchPause;
-	}
-
-	public void setBatchPause(Duration batchPause) {
-		this.batchPause = batchPause;
 	}
 
 	public Duration getMaxLease() {

@@ -42,8 +42,6 @@ class ValidatedProperties {
 
 	private static final Duration MAX_CONNECT_TIMEOUT = Duration.ofMinutes(5);
 
-	private static final Duration MAX_BATCH_PAUSE = Duration.ofSeconds(1);
-
 	/** How long a replaced primary may still grant leases. */
 	private static final Duration FAILOVER_GRACE = Duration.ofSeconds(10);
 
@@ -217,16 +215,7 @@ class ValidatedProperties {
 			throw tooLong("redlock.retry.min-delay", minDelay, DEFAULTS.getRetry().getMinDelay(),
 					"redlock.retry.max-delay", maxDelay);
 		}
-		return new QuorumSettings(nodeTimeout, minDelay, maxDelay, properties.getMaxLease(),
-				batchPause(properties.getBatchPause()));
-	}
-
-	private static Duration batchPause(Duration pause) {
-		if (pause.isNegative()) {
-			throw new InvalidRedLockPropertyException("redlock.batch-pause", pause, "It is negative",
-					"Remove it, or write '50ms' while plain Redisson clients use the same keys.");
-		}
-		return pause.isZero() ? pause : atMost("redlock.batch-pause", pause, MAX_BATCH_PAUSE);
+		return new QuorumSettings(nodeTimeout, minDelay, maxDelay, properties.getMaxLease());
 	}
 
 	private static LockOptions defaultOptions(RedLockProperties properties) {

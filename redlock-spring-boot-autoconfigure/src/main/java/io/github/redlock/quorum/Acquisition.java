@@ -144,7 +144,7 @@ final class Acquisition implements Contender.Caller {
 	private void enterLocalQueues() {
 		this.context.callers().enter(this);
 		if (this.context.callers().isFirstForAllKeys(this)) {
-			this.contender.begin(Duration.ZERO);
+			this.contender.begin();
 		}
 		else {
 			this.queueTimeout.begin(timeLeft());
@@ -246,13 +246,9 @@ final class Acquisition implements Contender.Caller {
 	 * Leave the queues of this process, and let the next callers ask the masters.
 	 */
 	void leaveLocalQueues() {
-		leaveLocalQueues(Duration.ZERO);
-	}
-
-	private void leaveLocalQueues(Duration pauseOfNext) {
 		for (Acquisition next : this.context.callers().leave(this)) {
 			next.queueTimeout.stop();
-			next.runOrFail(() -> next.contender.begin(pauseOfNext));
+			next.runOrFail(next.contender::begin);
 		}
 	}
 
@@ -269,7 +265,7 @@ final class Acquisition implements Contender.Caller {
 			return Futures.done();
 		}
 		CompletableFuture<Void> released = release.get();
-		leaveLocalQueues(this.quorum.settings().batchPause());
+		leaveLocalQueues();
 		return released;
 	}
 

@@ -51,8 +51,6 @@ final class Habits {
 
 	private static final Duration CALM_AT_LEAST = Duration.ofMillis(200);
 
-	private static final Duration BATCH_PAUSE = Duration.ofMillis(50);
-
 	private static final long[] CALM_HOLDS = { 2 * MILLIS, 20 * MILLIS, 200 * MILLIS };
 
 	private final Setting setting;
@@ -66,11 +64,6 @@ final class Habits {
 
 	private final boolean calmWithAtLeast;
 
-	/**
-	 * Only with faults, since the other settings check the order, which a pause breaks.
-	 */
-	private final boolean withBatchPause;
-
 	private int processes;
 
 	private boolean anyRemote;
@@ -83,7 +76,6 @@ final class Habits {
 		this.crowdLease = LEASES.get((seed % 2 == 0) ? 1 : 2);
 		this.calmHold = CALM_HOLDS[(int) (seed % CALM_HOLDS.length)];
 		this.calmWithAtLeast = (seed % 2 == 0);
-		this.withBatchPause = setting.hasFaults() && seed % 5 == 0;
 	}
 
 	/**
@@ -219,15 +211,13 @@ final class Habits {
 
 	/**
 	 * Return the settings of a process.
-	 * @param process its number
 	 * @param distance its distance from the masters
-	 * @return the usual ones, with the node timeout for the distance, and perhaps a pause
+	 * @return the usual ones, with the node timeout for the distance
 	 */
-	QuorumSettings settings(int process, long distance) {
+	static QuorumSettings settings(long distance) {
 		QuorumSettings usual = Simulation.SETTINGS;
-		Duration batchPause = (this.withBatchPause && process % 2 == 0) ? BATCH_PAUSE : Duration.ZERO;
-		return new QuorumSettings(nodeTimeout(distance), usual.retryMinDelay(), usual.retryMaxDelay(), usual.maxLease(),
-				batchPause);
+		return new QuorumSettings(nodeTimeout(distance), usual.retryMinDelay(), usual.retryMaxDelay(),
+				usual.maxLease());
 	}
 
 	static Duration nodeTimeout(long distance) {

@@ -128,12 +128,7 @@ final class PausedWorld implements InvocationHandler, Clocks {
 	 * @return its locks
 	 */
 	QuorumLocks process(long seed) {
-		return process(seed, this.fastMasters, SETTINGS);
-	}
-
-	QuorumLocks processWithBatchPause(Duration batchPause) {
-		return process(this.processes.size(), this.fastMasters, new QuorumSettings(SETTINGS.nodeTimeout(),
-				SETTINGS.retryMinDelay(), SETTINGS.retryMaxDelay(), SETTINGS.maxLease(), batchPause));
+		return process(seed, this.fastMasters);
 	}
 
 	/**
@@ -145,13 +140,13 @@ final class PausedWorld implements InvocationHandler, Clocks {
 		LockNode unreachable = node((proxy, method, arguments) -> (method.getReturnType() == CompletionStage.class)
 				? CompletableFuture.failedStage(new IllegalStateException("unreachable"))
 				: execute(table(), proxy, method, arguments));
-		return process(this.processes.size(), List.of(this.fastMasters.get(0), unreachable), SETTINGS);
+		return process(this.processes.size(), List.of(this.fastMasters.get(0), unreachable));
 	}
 
-	private QuorumLocks process(long seed, List<LockNode> fastMasters, QuorumSettings settings) {
+	private QuorumLocks process(long seed, List<LockNode> fastMasters) {
 		List<LockNode> masters = new ArrayList<>(fastMasters);
 		masters.add(node(this));
-		Quorum quorum = Quorum.of(masters, settings, this, new EventLoop(Runnable::run, this::schedule, () -> 0),
+		Quorum quorum = Quorum.of(masters, SETTINGS, this, new EventLoop(Runnable::run, this::schedule, () -> 0),
 				QuorumObserver.NONE);
 		QuorumLocks process = new QuorumLocks(quorum, masters.get(0).instanceName(), new Random(seed), Runnable::run,
 				this.listeners, QuorumObserver.NONE);

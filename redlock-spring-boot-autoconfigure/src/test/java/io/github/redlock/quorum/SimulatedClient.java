@@ -134,7 +134,7 @@ final class SimulatedClient implements Clocks, Timer {
 					!simulation.setting().hasFaults(), bug))
 			.toList();
 		this.frozenClocks = new FrozenClocks(this.nodes);
-		Quorum right = Quorum.of(this.nodes, simulation.habits().settings(number, this.distance), this,
+		Quorum right = Quorum.of(this.nodes, Habits.settings(this.distance), this,
 				new EventLoop(Runnable::run, this, this::taskClock), QuorumObserver.NONE);
 		this.limiter = right.limiter();
 		SteadyClocks clocks = (bug == PlantedBug.NO_VALIDITY_CHECK) ? new SteadyClocks(new StoppedClocks(0, 0))

@@ -20,10 +20,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 import io.github.redlock.Lease;
@@ -136,38 +132,6 @@ class PlainRedissonRedLockTests {
 				.until(() -> clients.get(0).getTopic("redisson_lock__channel:{lock:orders:3}").countSubscribers() > 0);
 			lease.close();
 			assertThat(waited.get(5, TimeUnit.SECONDS)).isLessThan(Duration.ofSeconds(5));
-		});
-	}
-
-	@Test
-	void pauseLetsItAcquireAKeyThatCallersOfThisLibraryAlwaysWant() {
-		contexts.withPropertyValues("redlock.batch-pause=200ms").run((context) -> {
-			AtomicBoolean done = new AtomicBoolean();
-			LongAdder leases = new LongAdder();
-			Runnable caller = () -> {
-				while (!done.get()) {
-					context.getBean(RedLockClient.class).lock("orders:5").waitFor(Duration.ofMinutes(1)).run(() -> {
-						leases.increment();
-						LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
-					});
-				}
-			};
-			List<CompletableFuture<Void>> callers = Stream
-				.generate(() -> CompletableFuture.runAsync(caller, (task) -> new Thread(task).start()))
-				.limit(8)
-				.toList();
-			try {
-				await().until(() -> leases.sum() > 100);
-				RLock plain = plain("orders:5");
-				for (int i = 0; i < 10; i++) {
-					assertThat(plain.tryLock(10, 10, TimeUnit.SECONDS)).isTrue();
-					plain.unlock();
-				}
-			}
-			finally {
-				done.set(true);
-				callers.forEach(CompletableFuture::join);
-			}
 		});
 	}
 

@@ -80,7 +80,7 @@ class RollingUpgradeTests {
 	}
 
 	@Test
-	void aBusyInstanceOfTheNewReleaseDoesNotStarveTheOldOne(RedisMasters masters) throws Exception {
+	void anInstanceOfTheOldReleaseCanJoinOneOfTheNew(RedisMasters masters) throws Exception {
 		Path stock = Files.writeString(this.directory.resolve("stock"), Integer.toString(LAMPS));
 		start("new", masters, stock);
 		awaitSales();

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -50,6 +51,8 @@ import org.springframework.context.annotation.Configuration;
 public final class ShopInstance {
 
 	private static final int THREADS = 2;
+
+	private static final int MAX_MILLIS_BETWEEN_CUSTOMERS = 100;
 
 	private final Path stock;
 
@@ -110,11 +113,14 @@ public final class ShopInstance {
 	private void runNewRelease(String nodes) throws Exception {
 		try (ConfigurableApplicationContext context = new SpringApplicationBuilder(NewRelease.class)
 			.web(WebApplicationType.NONE)
-			.properties("redlock.nodes=" + nodes, "redlock.key-prefix=shop:", "redlock.wait-for=30s",
-					"redlock.batch-pause=50ms")
+			.properties("redlock.nodes=" + nodes, "redlock.key-prefix=shop:", "redlock.wait-for=30s")
 			.run()) {
 			Guarded guarded = context.getBean(Guarded.class);
-			sellUntilTheInputEnds(() -> guarded.sell("7", this::sell));
+			sellUntilTheInputEnds(() -> {
+				guarded.sell("7", this::sell);
+				// the old release ignores the queue, and starves if the key is never free
+				TimeUnit.MILLISECONDS.sleep(ThreadLocalRandom.current().nextInt(MAX_MILLIS_BETWEEN_CUSTOMERS));
+			});
 		}
 	}
 

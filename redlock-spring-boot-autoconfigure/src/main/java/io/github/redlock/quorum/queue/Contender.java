@@ -98,20 +98,8 @@ public final class Contender {
 		this.policy = new RetryPolicy(quorum, random);
 	}
 
-	/**
-	 * Request the first round after a pause, which lasts no longer than the wait time.
-	 */
-	public void begin(Duration pause) {
-		requestPermitAfter(Durations.min(pause, this.caller.timeLeft()));
-	}
-
-	private void requestPermitAfter(Duration delay) {
-		if (delay.isPositive()) {
-			this.timer = this.quorum.loop().scheduleForCaller(step(this::requestPermit), delay);
-		}
-		else {
-			requestPermit();
-		}
+	public void begin() {
+		requestPermit();
 	}
 
 	/**
@@ -233,7 +221,7 @@ public final class Contender {
 		}
 		else {
 			// ignores announcements, which the release of the lost round itself can cause
-			requestPermitAfter(delay);
+			this.timer = this.quorum.loop().scheduleForCaller(step(this::requestPermit), delay);
 		}
 	}
 

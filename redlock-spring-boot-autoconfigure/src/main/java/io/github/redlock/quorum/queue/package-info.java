@@ -78,8 +78,6 @@
  * summoned again and again.
  * <li><b>Foreign holder.</b> A client such as Redisson ignores the queues. A caller that
  * waits for one listens to the releases of its first 16 keys.
- * <li><b>Pause</b>, only if {@code redlock.batch-pause} is set. The next queued caller
- * pauses after a batch, so that a foreign client can acquire the lock.
  * </ol>
  * Round, owner, lease, fencing token, the timeouts and the limiter are needed for any
  * lock, contended or not. They are introduced in {@link io.github.redlock.quorum}.

@@ -31,23 +31,13 @@ import io.github.redlock.quorum.time.Durations;
  * @param retryMaxDelay the highest such bound, and the longest pause before a renewal is
  * retried; between rounds, a second at most
  * @param maxLease the maximum lease that callers may request
- * @param batchPause how long the next queued caller of this process waits after a
- * release, so that foreign clients can acquire the lock
  * @since 0.1.0
  */
-public record QuorumSettings(Duration nodeTimeout, Duration retryMinDelay, Duration retryMaxDelay, Duration maxLease,
-		Duration batchPause) {
+public record QuorumSettings(Duration nodeTimeout, Duration retryMinDelay, Duration retryMaxDelay, Duration maxLease) {
 
 	private static final Duration CLOCK_DRIFT = Duration.ofMillis(2);
 
 	private static final int MAX_DOUBLINGS = 16;
-
-	/**
-	 * Create settings without a pause after a batch.
-	 */
-	public QuorumSettings(Duration nodeTimeout, Duration retryMinDelay, Duration retryMaxDelay, Duration maxLease) {
-		this(nodeTimeout, retryMinDelay, retryMaxDelay, maxLease, Duration.ZERO);
-	}
 
 	/**
 	 * Return a time less the worst-case drift between two clocks.

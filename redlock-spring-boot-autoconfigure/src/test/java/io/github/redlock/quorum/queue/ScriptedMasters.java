@@ -113,7 +113,7 @@ final class ScriptedMasters {
 
 	Contender begin(List<String> keys) {
 		Contender contender = contender(keys);
-		onLoop(() -> contender.begin(Duration.ZERO));
+		onLoop(contender::begin);
 		return contender;
 	}
 

@@ -317,7 +317,7 @@ class WaitingBetweenRoundsTests {
 	void timeoutInTheLimiterDoesNotEndARoundThatHasBegun() {
 		Contender contender = this.masters.contender(KEYS);
 		Permit running = this.masters.exhaustLimiter();
-		this.masters.onLoop(() -> contender.begin(Duration.ZERO));
+		this.masters.onLoop(contender::begin);
 		this.time.run(ScriptedMasters.WAIT_TIME.minusMillis(1));
 		this.masters.onLoop(() -> running.release(Verdict.ABANDONED));
 		this.time.run(Duration.ofMillis(2));
