@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  * asks the masters. Only the first caller asks, so a process has one ticket for a key.
  * <li>It is cancelled ({@link #cancel}), or its wait time elapses ({@link QueueTimeout}).
  * </ul>
+ * Confined to the event loop, except for the constructor and the {@link #outcome}.
  */
 final class Acquisition implements Contender.Caller {
 
@@ -118,7 +119,7 @@ final class Acquisition implements Contender.Caller {
 	private void arrive() {
 		// not in the constructor: cancellations have priority, and could starve arrivals
 		Futures.onCancel(this.outcome, (failure) -> this.quorum.loop().executeRelease(() -> cancel(failure)));
-		if (!this.doneWaiting && !isCancelled()) {
+		if (!isCancelled()) {
 			enterLocalQueues();
 		}
 	}

@@ -94,24 +94,24 @@ final class HeldLease implements Lease {
 
 	/**
 	 * Mark this lease as delivered to the caller, unless it has ended.
-	 * @param reported whether listeners are notified of its acquisition and release
+	 * @param withEvents whether listeners are notified of its acquisition and release
 	 * @return {@code false} if it has already ended, or the shutdown has begun
 	 */
-	boolean deliver(boolean reported) {
-		this.state.settleDelivery(reported ? Delivery.REPORTED : Delivery.UNREPORTED);
+	boolean deliver(boolean withEvents) {
+		this.state.settleDelivery(withEvents ? Delivery.WITH_EVENTS : Delivery.WITHOUT_EVENTS);
 		return isDelivered();
 	}
 
-	void reportRenewalsTo(QuorumObserver.Holding observation) {
+	void setObservation(QuorumObserver.Holding observation) {
 		this.observation = observation;
 	}
 
 	boolean isDelivered() {
-		return this.state.delivery() == Delivery.UNREPORTED || isReported();
+		return this.state.delivery() == Delivery.WITHOUT_EVENTS || hasEvents();
 	}
 
-	boolean isReported() {
-		return this.state.delivery() == Delivery.REPORTED;
+	boolean hasEvents() {
+		return this.state.delivery() == Delivery.WITH_EVENTS;
 	}
 
 	long id() {
@@ -344,10 +344,7 @@ final class HeldLease implements Lease {
 	private CompletableFuture<Void> beginClose(boolean used) {
 		StackGuard.requireRoomForRelease();
 		if (!this.state.close()) {
-			// reports an expiry; a lease that is already closed or lost stays as it is
-			lose();
-			boolean leftToExpire = this.shutDown && isDelivered();
-			return (this.state.phase() == Phase.LOST && !leftToExpire) ? release(used) : Futures.done();
+			return (this.state.phase() == Phase.CLOSED) ? Futures.done() : closeAfterLoss(used);
 		}
 		try {
 			cancelCheck();
@@ -357,6 +354,13 @@ final class HeldLease implements Lease {
 			this.ended.complete(null);
 			this.notifier.released(this);
 		}
+	}
+
+	private CompletableFuture<Void> closeAfterLoss(boolean used) {
+		// the timer may not have noticed the expiry yet
+		lose();
+		boolean leftToExpire = this.shutDown && isDelivered();
+		return leftToExpire ? Futures.done() : release(used);
 	}
 
 	private CompletableFuture<Void> release(boolean used) {

@@ -29,11 +29,13 @@ import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers the outcome of an {@link Acquisition} to its caller, and reports it to the
- * observer and the listeners. These run application code, which may block. They are
- * therefore called on the caller's thread or on the executor, not on the event loop. That
- * fails only if no thread can be started. A lease that does not reach the caller is
- * discarded.
+ * Delivers the outcome of an {@link Acquisition} to its caller. A lease that does not
+ * reach the caller is discarded.
+ * <p>
+ * The outcome also ends the <i>observation</i>, for metrics and traces, and is an
+ * <i>event</i> for the listeners. Both run application code, which may block. They
+ * therefore run on the caller's thread or on the executor, and on the event loop only if
+ * no thread can be started.
  */
 final class LeaseDelivery {
 
@@ -48,7 +50,7 @@ final class LeaseDelivery {
 	/** Whether the observation has ended. */
 	private final AtomicBoolean observed = new AtomicBoolean();
 
-	private final boolean notifiesListeners = LeaseNotifier.reportsLocks();
+	private final boolean withEvents = LeaseNotifier.newLocksHaveEvents();
 
 	// runs on the thread of the caller
 	LeaseDelivery(Acquisition acquisition, LeaseNotifier notifier, QuorumObserver.Acquiring observation) {
@@ -74,7 +76,7 @@ final class LeaseDelivery {
 		}
 		catch (ExecutionException ex) {
 			Throwable failure = Objects.requireNonNull(ex.getCause());
-			reportFailure(failure);
+			observeAndNotify(failure);
 			throw LockFailures.rethrowable(failure, this.acquisition.keys());
 		}
 	}
@@ -101,7 +103,7 @@ final class LeaseDelivery {
 			cancel((failure instanceof CancellationException existing) ? existing : new CancellationException());
 		}
 		else if (failure != null) {
-			reportFailure(failure);
+			observeAndNotify(failure);
 			result.completeExceptionally(failure);
 		}
 		else {
@@ -132,8 +134,8 @@ final class LeaseDelivery {
 		try {
 			// first, so that the lease still counts as unused while a handler blocks
 			observeSuccess(lease);
-			boolean delivered = lease.deliver(this.notifiesListeners);
-			if (delivered && this.notifiesListeners) {
+			boolean delivered = lease.deliver(this.withEvents);
+			if (delivered && this.withEvents) {
 				this.notifier.acquired(lease);
 			}
 			// the listeners may have taken longer than the lease
@@ -159,9 +161,9 @@ final class LeaseDelivery {
 		observeFailure(cause);
 	}
 
-	private void reportFailure(Throwable failure) {
+	private void observeAndNotify(Throwable failure) {
 		observeFailure(failure);
-		if (this.notifiesListeners && failure instanceof LockBusyException busy) {
+		if (this.withEvents && failure instanceof LockBusyException busy) {
 			this.notifier.busy(busy);
 		}
 	}
@@ -175,9 +177,10 @@ final class LeaseDelivery {
 		}
 	}
 
-	// the lease may have ended already, in which case this thread reports that
+	// If the lease has already ended, this thread ends the observation.
+	// A loss has a hook of its own, since ended() also waits for blocked loss callbacks.
 	private static void observe(HeldLease lease, QuorumObserver.Holding holding) {
-		lease.reportRenewalsTo(holding);
+		lease.setObservation(holding);
 		lease.onLost(() -> holding.ended(true));
 		lease.ended().thenRun(() -> {
 			if (!lease.isLost()) {

@@ -107,7 +107,7 @@ final class LeaseNotifier {
 	 */
 	void released(HeldLease lease) {
 		this.held.remove(lease);
-		if (lease.isReported()) {
+		if (lease.hasEvents()) {
 			notifyListeners((listener) -> listener.released(lease));
 		}
 	}
@@ -149,10 +149,10 @@ final class LeaseNotifier {
 	 * of events.
 	 * @return {@code false} if a listener causes the request
 	 */
-	static boolean reportsLocks() {
+	static boolean newLocksHaveEvents() {
 		LeaseScope scope = LeaseScope.current();
 		return notifying.get() == null && (scope == null
-				|| scope.find((lease) -> lease instanceof HeldLease held && !held.isReported()) == null);
+				|| scope.find((lease) -> lease instanceof HeldLease held && !held.hasEvents()) == null);
 	}
 
 	private void notifyListeners(Consumer<RedLockListener> event) {

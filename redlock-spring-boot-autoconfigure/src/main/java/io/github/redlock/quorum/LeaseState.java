@@ -173,11 +173,11 @@ final class LeaseState {
 
 		PENDING,
 
-		/** The caller has the lease, and listeners are notified of it. */
-		REPORTED,
+		/** The caller has the lease, and listeners receive all its events. */
+		WITH_EVENTS,
 
 		/** The caller has the lease, but listeners learn only of its loss. */
-		UNREPORTED,
+		WITHOUT_EVENTS,
 
 		/** The shutdown began first. */
 		REFUSED

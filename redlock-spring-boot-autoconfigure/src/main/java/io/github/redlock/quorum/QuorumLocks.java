@@ -250,7 +250,9 @@ public final class QuorumLocks implements AutoCloseable {
 				if (this.closed) {
 					shutDown(acquisition);
 				}
-				acquisition.begin();
+				else {
+					acquisition.begin();
+				}
 			});
 		}
 		catch (RuntimeException | Error ex) {

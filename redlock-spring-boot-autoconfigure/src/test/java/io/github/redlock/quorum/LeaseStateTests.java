@@ -86,7 +86,7 @@ class LeaseStateTests implements Clocks {
 	@Test
 	void leaseIsNotDeliveredOnceTheShutdownHasRefusedIt() {
 		pauseAfterNextMoment(() -> this.state.settleDelivery(Delivery.REFUSED));
-		this.state.settleDelivery(Delivery.REPORTED);
+		this.state.settleDelivery(Delivery.WITH_EVENTS);
 		assertThat(this.state.delivery()).isEqualTo(Delivery.REFUSED);
 	}
 
