@@ -16,6 +16,11 @@
 
 package io.github.redlock;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -27,12 +32,16 @@ import org.redisson.api.RedissonClient;
 
 import org.springframework.context.annotation.Bean;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 /**
- * Tests for the dependencies between packages.
+ * Tests for the dependencies between packages, and for the size of the engine.
  */
 class ArchitectureTests {
 
 	private static final String ROOT = "io.github.redlock";
+
+	private static final Path ENGINE = Path.of("src/main/java/io/github/redlock/quorum");
 
 	private static final JavaClasses CLASSES = new ClassFileImporter()
 		.withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -94,6 +103,21 @@ class ArchitectureTests {
 			.resideInAnyPackage(ROOT, ROOT + ".quorum..", ROOT + ".memory..", ROOT + ".support", "java..",
 					"org.jspecify..")
 			.check(CLASSES);
+	}
+
+	@Test
+	void noFileOfTheEngineHasMoreThan400Lines() throws IOException {
+		try (Stream<Path> files = Files.walk(ENGINE)) {
+			assertThat(files.filter(Files::isRegularFile)).isNotEmpty()
+				.allSatisfy((file) -> assertThat(Files.readAllLines(file).size()).isLessThanOrEqualTo(400));
+		}
+	}
+
+	@Test
+	void contendedPathListsAtMost16Concepts() throws IOException {
+		assertThat(Files.readAllLines(ENGINE.resolve("queue/package-info.java")))
+			.filteredOn((line) -> line.contains("<li>"))
+			.hasSizeBetween(1, 16);
 	}
 
 	@Test
