@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * asks the masters. Only the first caller asks, so a process has one ticket for a key.
  * <li>It is cancelled ({@link #cancel}), or its wait time elapses ({@link QueueTimeout}).
  * </ul>
- * Confined to the event loop, except for the constructor and the {@link #outcome}.
+ * Its state changes only on the event loop. Any thread may cancel the {@link #outcome}.
  */
 final class Acquisition implements Contender.Caller {
 
@@ -85,7 +85,6 @@ final class Acquisition implements Contender.Caller {
 		this.queueTimeout = new QueueTimeout(this, context);
 	}
 
-	// any thread may cancel it
 	CompletableFuture<HeldLease> outcome() {
 		return this.outcome;
 	}

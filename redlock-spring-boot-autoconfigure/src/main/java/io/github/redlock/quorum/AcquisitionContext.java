@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param tickets issues the tickets for the queues of the masters
  * @param announcements receives the announcements that this process is next
  * @param process the name of this process in the queues of the masters
- * @param instanceName its name for people
+ * @param instanceName its human-readable name
  * @param random the source of randomness
  * @param notifier is notified when leases begin and end
  */

@@ -44,9 +44,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A lease that this process holds, from a won {@link Round} until it is closed or lost.
- * Thread-safe and lock-free, since it belongs to the caller: neither {@link #isValid()}
- * nor the report of a loss depends on the event loop. Its {@link LeaseKeeper} talks to
- * the masters.
+ * Thread-safe, since it belongs to the caller: neither {@link #isValid()} nor the report
+ * of a loss depends on the event loop. Its {@link LeaseKeeper} talks to the masters.
  */
 final class HeldLease implements Lease {
 
@@ -174,7 +173,7 @@ final class HeldLease implements Lease {
 
 	@Override
 	public void renew(Duration lease) {
-		// not once it is closed, since atLeast may still retain the lock
+		// has no effect on a closed lease, whose lock atLeast may still retain
 		this.state
 			.changeOptions((options) -> options.withLease(lease).requireWithin(this.quorum.settings().maxLease()));
 		renew();

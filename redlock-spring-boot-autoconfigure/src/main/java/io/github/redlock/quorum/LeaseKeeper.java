@@ -49,7 +49,8 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * If the lease is closed before {@link LockOptions#atLeast()} has elapsed, the lock is
  * renewed for the rest of that time, even if the lease itself was not renewed. Each
- * request, including the one that acquired the lock, already covers that time.
+ * request already covers that time, so these renewals only restore the lock on masters
+ * that have lost it.
  */
 final class LeaseKeeper {
 
@@ -142,7 +143,7 @@ final class LeaseKeeper {
 
 	// as in a round, a retry would only add to the load of masters that are late
 	private void retry(Moment asked) {
-		// waits while more time remains than has elapsed: half of the former validity
+		// waits for late replies up to one interval, and half of the remaining validity
 		Duration longest = this.retained ? interval() : Durations.min(interval(), this.lease.remaining());
 		Renewal last = this.lastRenewal;
 		boolean recent = asked.until(this.quorum.clocks().now()).compareTo(longest) < 0;
@@ -165,7 +166,7 @@ final class LeaseKeeper {
 		// the lease may end well before the interval does
 		Duration soon = Durations.min(Durations.max(Durations.divide(left, 2), this.quorum.settings().retryMinDelay()),
 				this.quorum.settings().retryMaxDelay());
-		// a lock that outlasts its validity has a long atLeast, and is in no hurry
+		// a lock that outlasts its validity has a long atLeast, and needs no fast retry
 		return left.isNegative() ? longest : Durations.min(soon, longest);
 	}
 
@@ -277,8 +278,8 @@ final class LeaseKeeper {
 	}
 
 	/**
-	 * Stop the renewals, and let the next caller ask the masters. They keep the lock,
-	 * since the holder may still be working.
+	 * Stop the renewals, and let the next caller ask the masters. The masters keep the
+	 * lock, since the holder may still be working.
 	 */
 	void lost() {
 		stop();

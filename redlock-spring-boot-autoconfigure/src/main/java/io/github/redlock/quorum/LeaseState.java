@@ -157,9 +157,10 @@ final class LeaseState {
 		CLOSED,
 
 		/**
-		 * Ended early. The masters that still have the lock keep it until the lease is
-		 * closed, has reached {@code maxHold} or has expired there, since its holder may
-		 * still be working. After a shutdown, closing it releases nothing.
+		 * Expired or revoked before it was closed. The masters that still have the lock
+		 * keep it until the lease is closed, has reached {@code maxHold} or has expired
+		 * there, since its holder may still be working. After a shutdown, closing it
+		 * releases nothing.
 		 */
 		LOST;
 

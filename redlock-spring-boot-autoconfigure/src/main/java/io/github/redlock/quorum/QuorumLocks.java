@@ -142,7 +142,7 @@ public final class QuorumLocks implements AutoCloseable {
 	}
 
 	/**
-	 * Acquire a lock, and block the calling thread until it is available.
+	 * Acquire a lock, and block the calling thread for up to the wait time.
 	 * @param keys the keys, either all or none of which are locked
 	 * @return a valid lease
 	 * @throws RedLockException if the lock cannot be acquired, or the thread is
@@ -170,6 +170,7 @@ public final class QuorumLocks implements AutoCloseable {
 	 * each of them has answered or timed out
 	 */
 	public CompletableFuture<List<MasterStatus>> checkMasters() {
+		StackGuard.requireRoomForRequest();
 		return Futures.continuedOn(this.loop.submit(this.inspection::statuses), this.notifier.callbacks());
 	}
 
@@ -189,6 +190,7 @@ public final class QuorumLocks implements AutoCloseable {
 	 * Return the callers in this process that wait for a lock, in no particular order.
 	 */
 	public List<LockWaiter> waiting() {
+		StackGuard.requireRoomForRequest();
 		Executor loop = this.loop::executeForCaller;
 		List<Acquisition> callers = CompletableFuture.supplyAsync(() -> this.context.callers().all().toList(), loop)
 			.join();
@@ -210,6 +212,7 @@ public final class QuorumLocks implements AutoCloseable {
 	 * if too few masters answer.
 	 */
 	public CompletableFuture<BrokenLock> breakLock(String key) {
+		StackGuard.requireRoomForRequest();
 		// like a release, it overtakes the callers that may be piling up for this lock
 		return Futures.continuedOn(
 				this.loop.submitRelease(() -> this.inspection.breakLock(key, (owners) -> revoke(key, owners))),
@@ -222,9 +225,8 @@ public final class QuorumLocks implements AutoCloseable {
 	}
 
 	// begins after the releases that have been requested
-	private CompletableFuture<Integer> askAll(BiConsumer<Master, Consumer<Answer>> question) {
-		return this.loop
-			.submitRelease(() -> new QuorumCall(this.quorum, question).allAnswered().thenApply(QuorumCall::yes));
+	private CompletableFuture<?> askAll(BiConsumer<Master, Consumer<Answer>> question) {
+		return this.loop.submitRelease(() -> new QuorumCall(this.quorum, question).allAnswered());
 	}
 
 	public String instanceName() {

@@ -26,7 +26,7 @@ package io.github.redlock.support;
  */
 public final class StackGuard {
 
-	/** A frame has 70 to 230 bytes, depending on whether the code is compiled. */
+	/** A frame takes 70 to 230 bytes, depending on whether the code is compiled. */
 	private static final int FRAMES_FOR_RELEASE = 32;
 
 	/** Covers a release at the same depth, even if the frames have grown by then. */

@@ -32,7 +32,9 @@ public enum Answer {
 	/** The master has refused it, or has found nothing to do. */
 	NO,
 
-	/** The master was not asked, has failed, or has not answered in time. */
+	/**
+	 * The master was not asked, does not vote, has failed, or has not answered in time.
+	 */
 	NONE;
 
 	static Answer of(@Nullable Boolean reply) {

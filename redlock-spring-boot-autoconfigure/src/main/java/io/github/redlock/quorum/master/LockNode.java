@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface LockNode {
 
-	/** So many unanswered requests that a release always leaves a tombstone. */
+	/** A number of unanswered requests for which a release always leaves a tombstone. */
 	int ALWAYS_TOMBSTONE = Integer.MAX_VALUE;
 
 	/**
@@ -57,8 +57,9 @@ public interface LockNode {
 	}
 
 	/**
-	 * Set the time that requests contain, so that no wrong clock of this master ends its
-	 * quarantine. The default does nothing.
+	 * Set the source of the agreed time. Requests send it to the master, which then ends
+	 * a quarantine by that time, even if its own clock is wrong. The default does
+	 * nothing.
 	 * @param agreedTime returns the time on which the masters agree, in microseconds
 	 * since the epoch, or zero if it is unknown
 	 */

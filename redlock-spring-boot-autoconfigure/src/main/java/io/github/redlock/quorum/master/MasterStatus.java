@@ -47,7 +47,10 @@ public record MasterStatus(String name, Condition condition, @Nullable Duration 
 		/** The master votes. */
 		UP,
 
-		/** The master may have lost leases, and grants none until they have expired. */
+		/**
+		 * The master may have lost leases, or is a primary without a replica. It grants
+		 * no locks for now.
+		 */
 		RECOVERING,
 
 		/** The master does not answer in time, although the connection has not failed. */

@@ -47,7 +47,8 @@ public final class ObservedClock {
 	private static final long TOLERATED_DISTANCE_MICROS = 10_000;
 
 	/**
-	 * After that, the tolerated drift could hide a suspension of more than half a second.
+	 * How long a reading stays usable. Later, the tolerated drift could hide a suspension
+	 * of more than half a second.
 	 */
 	private static final long MAX_SILENCE_MICROS = TimeUnit.MINUTES.toMicros(1);
 
@@ -87,8 +88,8 @@ public final class ObservedClock {
 	private long forward;
 
 	/**
-	 * The same for the lengths of the steps back. Either is negative while such a step is
-	 * expected.
+	 * The sum of the steps back, in us. Either sum is negative while a step in its
+	 * direction is expected.
 	 */
 	private long backward;
 
@@ -219,8 +220,8 @@ public final class ObservedClock {
 	}
 
 	/**
-	 * Return whether such a step may be a suspension, which other clocks have yet to
-	 * show.
+	 * Return whether a step after a given time may be a suspension, which other clocks
+	 * have yet to show.
 	 */
 	public boolean suggestsSuspensionSince(long nanos) {
 		return hasSteppedSince(nanos) && !isErratic();

@@ -95,7 +95,7 @@ public final class VotingRight {
 		this.clock.replied(sent, received, timed.time());
 		AcquireReply reply = timed.reply();
 		this.hadData |= !(reply instanceof NewMaster);
-		// 1 ms only means that the request did not contain the agreed time yet
+		// a quarantine that has ended shows 1 ms until a request contains the agreed time
 		if (reply instanceof Recovering recovering && recovering.remaining().toMillis() > 1) {
 			this.master.logOutage(IN_QUARANTINE, reply);
 		}

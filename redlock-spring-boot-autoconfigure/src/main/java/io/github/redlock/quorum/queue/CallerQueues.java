@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The callers of this process, in a queue for each key. The first one asks the masters or
- * holds the lock, and passes it on to the next one if that requests the same keys. A
- * caller enters the queues of all its keys at once, which prevents deadlocks.
+ * holds the lock, and passes it on to the next one if that requests the same keys in the
+ * same order. A caller enters the queues of all its keys at once, which prevents
+ * deadlocks.
  *
  * @param <C> the type of the callers
  */

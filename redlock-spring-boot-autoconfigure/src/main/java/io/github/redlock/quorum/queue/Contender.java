@@ -109,13 +109,13 @@ public final class Contender {
 	 */
 	private void requestPermit() {
 		LostRound lost = lastLostRound();
-		boolean poll = lost != null && lost.lastsUntilRelease();
+		boolean behindHolder = lost != null && lost.lastsUntilRelease();
 		long arrival = this.caller.startNanos();
-		Permit permit = this.quorum.limiter().request(poll ? this.quorum.clocks().nanoTime() : arrival);
+		Permit permit = this.quorum.limiter().request(behindHolder ? this.quorum.clocks().nanoTime() : arrival);
 		this.permit = permit;
 		if (!permit.granted().isDone()) {
-			if (poll) {
-				// an announcement restores the rank, at once if it has already arrived
+			if (behindHolder) {
+				// after an announcement, even an earlier one, this is not a poll
 				lastTrigger().mayBeFree().thenRun(() -> permit.reorder(arrival));
 			}
 			this.timer = this.quorum.loop().scheduleForCaller(step(this::permitTimedOut), stepTimeout());
@@ -194,6 +194,7 @@ public final class Contender {
 		LostRound lost = decided.lost();
 		if (lost == null) {
 			this.quorum.acquisitionLogger().succeeded();
+			// after an outage, there may be no lease left whose renewal could succeed
 			this.quorum.renewalLogger().succeeded();
 			this.sharedResult.clear();
 			this.caller.succeed(Grant.first(decided, this.quorum.clocks().now()));
@@ -299,7 +300,8 @@ public final class Contender {
 	 * Leave the queues of the masters, or pass the place in them on. If the last round
 	 * has left the queues, the ticket is not passed on: it would overtake the waiting
 	 * processes.
-	 * @param successor that of the next caller for the same keys, or {@code null}
+	 * @param successor the contender of the next caller for the same keys, or
+	 * {@code null}
 	 */
 	public void vacatePlace(@Nullable Contender successor) {
 		if (this.ticket == 0) {
@@ -343,7 +345,8 @@ public final class Contender {
 	}
 
 	/**
-	 * Wants the lock. It stops its contender once it is done waiting.
+	 * The caller for which a contender acts. It stops its contender once it is done
+	 * waiting.
 	 */
 	public interface Caller extends CallerQueues.Caller {
 

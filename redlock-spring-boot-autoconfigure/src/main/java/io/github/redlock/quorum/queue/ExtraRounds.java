@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the rounds of a caller whose wait time has elapsed. It continues briefly while
- * the lock may be free, or all contenders could fail on a free lock.
+ * the lock may be free. Otherwise, all contenders could fail on a free lock.
  */
 final class ExtraRounds {
 
@@ -34,8 +34,9 @@ final class ExtraRounds {
 	private static final int ROUNDS_REGARDLESS_OF_TIME = 4;
 
 	/**
-	 * How many whole reservations it may take to evict crashed processes. One evicts the
-	 * first process, and another up to 32 together. The rest is for the rounds.
+	 * How many whole reservations it may take to evict crashed processes. The first
+	 * process takes one reservation, and up to 32 further ones share another. Two more
+	 * leave time for the rounds in between.
 	 */
 	private static final int RESERVATIONS_FOR_EVICTIONS = 4;
 

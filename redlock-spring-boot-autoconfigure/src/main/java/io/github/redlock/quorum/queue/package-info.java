@@ -28,9 +28,9 @@
  * ({@link io.github.redlock.quorum.queue.Tickets}).
  * <li><b>Queue of a master.</b> A master that refuses puts the process into the queue of
  * each key, and keeps it there until ten seconds after its last request.
- * <li><b>Holder.</b> A refusal names the holder. The exception names it only if a
- * majority agrees. The lock also counts as busy if the masters that have not voted could
- * complete that majority.
+ * <li><b>Holder.</b> A refusal names the holder. A {@code LockBusyException} names it
+ * only if a majority agrees. The lock also counts as busy if the masters that have not
+ * voted could complete that majority.
  * <li><b>Announcement.</b> When a released lock can be claimed, each master sends the
  * first eight processes their positions
  * ({@link io.github.redlock.quorum.queue.Announcements}). That limits their wait to one

@@ -142,7 +142,7 @@ public record Quorum(List<Master> masters, int majority, QuorumSettings settings
 				ahead.isNegative() ? "behind" : "ahead of");
 	}
 
-	// two processes may then disagree about the time by half the maximum lease
+	// a quarter each way, so two processes disagree by half the maximum lease at most
 	private boolean isClose(long micros) {
 		return Math.abs(micros) <= TimeUnit.MICROSECONDS.convert(this.settings.maxLease()) / 4;
 	}
@@ -169,7 +169,8 @@ public record Quorum(List<Master> masters, int majority, QuorumSettings settings
 	}
 
 	/**
-	 * Return the timeout of a thread that waits for one answer from each master.
+	 * Return the time that a call to all masters may take. It is also how long a free
+	 * lock is reserved for this process.
 	 * @return twice the node timeout, since this process may notice a timeout late
 	 */
 	public Duration callTimeout() {

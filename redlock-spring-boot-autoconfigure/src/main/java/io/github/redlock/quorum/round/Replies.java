@@ -131,7 +131,7 @@ public final class Replies {
 	}
 
 	/**
-	 * Return whether a majority of votes is possible with so many further replies.
+	 * Return whether a majority of votes is possible with this many further replies.
 	 */
 	boolean canReachQuorumWith(int replies) {
 		return isMajority(votes() + replies);

@@ -144,7 +144,7 @@ public final class Round {
 		}
 	}
 
-	// no further step may follow, and the caller would wait for the verdict forever
+	// if a step throws, no other one might run, and the caller would wait forever
 	void runOrAbandon(Runnable step) {
 		try {
 			step.run();
@@ -195,7 +195,7 @@ public final class Round {
 		}
 	}
 
-	// the masters that have timed out may have failed
+	// skipped masters may have to replace those that have timed out
 	private void askResumedMasters() {
 		for (Claim claim : this.claims) {
 			if (this.voting) {
@@ -326,8 +326,8 @@ public final class Round {
 	}
 
 	/**
-	 * Return a future that completes if this round begins to wait for late replies. For
-	 * those who cannot wait with it, it has found no quorum.
+	 * Return a future that completes if this round begins to wait for late replies.
+	 * Callers that time out behind it meanwhile report a missing quorum.
 	 */
 	public CompletableFuture<LostRound> overdue() {
 		return this.overdue;

@@ -103,7 +103,7 @@ public final class CallbackPool implements CallbackExecutor {
 			return true;
 		}
 		catch (OutOfMemoryError ex) {
-			// the system has no further thread at the moment
+			// the system cannot create another thread at the moment
 			return false;
 		}
 	}

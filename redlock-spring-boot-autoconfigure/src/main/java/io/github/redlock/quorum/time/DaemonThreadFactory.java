@@ -19,9 +19,9 @@ package io.github.redlock.quorum.time;
 import java.util.concurrent.ThreadFactory;
 
 /**
- * Creates daemon threads that inherit no thread-local values. A pool creates its threads
- * on those of callers, and would otherwise run the code of one user under the identity of
- * another.
+ * Creates daemon threads that inherit no thread-local values. A pool creates a thread
+ * from the calling one, and would otherwise run the code of one user under the identity
+ * of another.
  */
 public final class DaemonThreadFactory implements ThreadFactory {
 

@@ -49,12 +49,12 @@ public final class EventLoop implements Executor, Timer {
 	/** A turn ends after this time, so that the thread reads the replies. */
 	private static final long MAX_TURN_NANOS = 2_000_000;
 
-	/** It also ends after so many tasks. */
+	/** A turn also ends after this many tasks. */
 	private static final int MAX_TASKS_IN_A_ROW = 256;
 
 	/**
 	 * How many throttled tasks are ready at most. A release waits behind them while its
-	 * lock is idle, so a larger limit would slow down hand-overs beside failing callers.
+	 * lock is idle, so a larger limit would slow down hand-overs while many callers fail.
 	 */
 	private static final int MAX_THROTTLED = 4;
 
@@ -98,7 +98,7 @@ public final class EventLoop implements Executor, Timer {
 	}
 
 	/**
-	 * Run a task for a caller that does not hold its lock yet. If thousands of callers
+	 * Run a task for a caller that requests or inspects a lock. If thousands of callers
 	 * arrive, retry or time out at once, other tasks overtake them.
 	 */
 	public void executeForCaller(Runnable task) {
@@ -106,9 +106,9 @@ public final class EventLoop implements Executor, Timer {
 	}
 
 	/**
-	 * Run a task that gives up a lock, or a place in its queue. It is throttled like the
-	 * tasks of {@link #executeForCaller}, but overtakes their backlog. Releases keep
-	 * their order, and no later task of a caller overtakes them.
+	 * Run a task that ends a lock or a wait, or that must follow all releases so far. It
+	 * is throttled like the tasks of {@link #executeForCaller}, but overtakes their
+	 * backlog. Releases keep their order, and no later task of a caller overtakes them.
 	 */
 	public void executeRelease(Runnable task) {
 		add(new Task(task, this.releaseBacklog));
@@ -210,7 +210,7 @@ public final class EventLoop implements Executor, Timer {
 		return null;
 	}
 
-	// if the stack is nearly full, the next task starts the loop; one follows regularly
+	// on a nearly full stack, a later task starts the loop, such as that of MasterWatch
 	private void start() {
 		if (!this.running.get() && StackGuard.hasRoomForHandOff() && this.running.compareAndSet(false, true)) {
 			try {

@@ -32,7 +32,7 @@ public interface Timer {
 	Cancellable schedule(Runnable task, Duration delay);
 
 	/**
-	 * A scheduled task that can be cancelled.
+	 * A scheduled task or a subscription that can be cancelled.
 	 */
 	@FunctionalInterface
 	interface Cancellable {
