@@ -200,6 +200,18 @@ public final class LeaseScope implements AutoCloseable {
 			.toList() : List.of();
 	}
 
+	/**
+	 * Return how many asynchronous tasks under a lock are nested in each other.
+	 * @return their number in this scope and the surrounding ones
+	 */
+	public int asynchronousDepth() {
+		int depth = 0;
+		for (LeaseScope scope = this; scope != null; scope = scope.outer) {
+			depth += (scope.asynchronous && !scope.leases.isEmpty()) ? 1 : 0;
+		}
+		return depth;
+	}
+
 	static @Nullable Lease currentLease() {
 		LeaseScope scope = current.get();
 		return (scope != null && !scope.leases.isEmpty()) ? scope.leases.getFirst() : null;

@@ -187,7 +187,9 @@ public interface RedLockClient {
 		 * returns. The task runs on a thread of this client, or on the calling thread if
 		 * its call chain already holds all keys.
 		 * @return a future that completes once the lock is released, with the result, the
-		 * failure of the task or its stage, or an exception of {@link #call}
+		 * failure of the task or its stage, or an exception of {@link #call}. It fails
+		 * with an {@link IllegalStateException} if the call is nested in 64 other
+		 * asynchronous ones.
 		 */
 		<T extends @Nullable Object> CompletableFuture<T> callAsync(Function<Lease, ? extends CompletionStage<T>> task);
 

@@ -38,7 +38,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class GuardedTask {
 
+	/**
+	 * A completion or a cancellation passes through all nested tasks on one stack. If
+	 * that overflowed, their locks would never be released.
+	 */
+	private static final int MAX_ASYNCHRONOUS_DEPTH = 64;
+
 	private final QuorumLocks locks;
+
+	private final List<String> keys;
 
 	private final LockOptions options;
 
@@ -55,17 +63,18 @@ final class GuardedTask {
 
 	GuardedTask(QuorumLocks locks, List<String> keys, LockOptions options) {
 		this.locks = locks;
+		this.keys = keys;
 		this.options = options;
-		this.missing = (this.callerScope != null) ? addCoveringLeases(this.callerScope, keys) : keys;
+		this.missing = (this.callerScope != null) ? addCoveringLeases(this.callerScope) : keys;
 	}
 
 	/**
 	 * Add the leases of the call chain that cover some of the keys.
 	 * @return the other keys
 	 */
-	private List<String> addCoveringLeases(LeaseScope scope, List<String> keys) {
+	private List<String> addCoveringLeases(LeaseScope scope) {
 		List<String> uncovered = new ArrayList<>();
-		for (String key : keys) {
+		for (String key : this.keys) {
 			Lease lease = scope.covering(key, this.locks::holds);
 			if (lease == null) {
 				uncovered.add(key);
@@ -127,6 +136,9 @@ final class GuardedTask {
 	 * @return a future of the result; cancelling it cancels the acquisition or the stage
 	 */
 	<T extends @Nullable Object> CompletableFuture<T> callAsync(Function<Lease, ? extends CompletionStage<T>> task) {
+		if (this.callerScope != null && this.callerScope.asynchronousDepth() >= MAX_ASYNCHRONOUS_DEPTH) {
+			return CompletableFuture.failedFuture(LockFailures.nestedTooDeeply(this.keys, MAX_ASYNCHRONOUS_DEPTH));
+		}
 		CompletableFuture<T> result = new CompletableFuture<>();
 		if (this.missing.isEmpty()) {
 			begin(task, result);

@@ -45,6 +45,12 @@ final class LockFailures {
 				+ " can no longer be acquired: the application is shutting down", keys, null);
 	}
 
+	static IllegalStateException nestedTooDeeply(List<String> keys, int limit) {
+		return new IllegalStateException(
+				"The call for the lock on %s is nested in %d asynchronous locked calls, which is the limit; replace the recursion with a loop"
+					.formatted(KeyLists.abbreviate(keys), limit));
+	}
+
 	static RedLockException interrupted(List<String> keys, InterruptedException cause) {
 		return new RedLockException("Interrupted while waiting for the lock on " + KeyLists.abbreviate(keys), keys,
 				cause);

@@ -38,6 +38,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -50,6 +53,8 @@ import static org.awaitility.Awaitility.await;
 @EmbeddedRedLock
 @TestInstance(Lifecycle.PER_CLASS)
 class NestingTests {
+
+	private static final int MAX_DEPTH = 64;
 
 	private static final Executor THREADS = (task) -> new Thread(task).start();
 
@@ -153,6 +158,61 @@ class NestingTests {
 			open.completeExceptionally(failure);
 			return null;
 		});
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void endlessReactiveRecursionFailsAndReleasesItsLocks(boolean sameKey) {
+		assertThat(nestMonos(Integer.MAX_VALUE, sameKey, Mono.never()).toFuture()).failsWithin(Duration.ofSeconds(20))
+			.withThrowableThat()
+			.withCauseInstanceOf(IllegalStateException.class)
+			.withMessageContaining("is nested in 64 asynchronous locked calls");
+		await().until(() -> this.application.locks() == 0);
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void endlessRecursionOfFuturesFailsAndReleasesItsLocks(boolean sameKey) {
+		assertThat(nestFutures(0, sameKey)).failsWithin(Duration.ofSeconds(20))
+			.withThrowableThat()
+			.withCauseInstanceOf(IllegalStateException.class)
+			.withMessageContaining("is nested in 64 asynchronous locked calls");
+		await().until(() -> this.application.locks() == 0);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "false, false", "false, true", "true, false", "true, true" })
+	void deepestPermittedRecursionEndsAndReleasesItsLocks(boolean sameKey, boolean cancelled) {
+		CompletableFuture<Lease> innermost = new CompletableFuture<>();
+		CompletableFuture<Lease> outermost = nestMonos(MAX_DEPTH, sameKey, Mono.fromFuture(innermost)).toFuture();
+		await().until(() -> innermost.getNumberOfDependents() > 0);
+		if (cancelled) {
+			outermost.cancel(true);
+			await().until(innermost::isCancelled);
+		}
+		else {
+			innermost.complete(null);
+			assertThat(outermost).succeedsWithin(Duration.ofSeconds(20));
+		}
+		await().until(() -> this.application.locks() == 0);
+	}
+
+	@Test
+	void repeatedReactiveCallsAreNotNested() {
+		Mono<Lease> poll = this.accounts.mono("a", (lease) -> Mono.just(lease).delayElement(Duration.ofMillis(1)));
+		Mono<Lease> polls = this.accounts.mono("a", (outer) -> poll.repeat(2 * MAX_DEPTH).last());
+		assertThat(polls.toFuture()).succeedsWithin(Duration.ofSeconds(20));
+	}
+
+	private Mono<Lease> nestMonos(int levels, boolean sameKey, Mono<Lease> innermost) {
+		return (levels == 0) ? innermost
+				: this.accounts.mono(sameKey ? "a" : "level:" + levels, (lease) -> Mono.delay(Duration.ofMillis(1))
+					.flatMap((tick) -> nestMonos(levels - 1, sameKey, innermost)));
+	}
+
+	private CompletableFuture<Lease> nestFutures(int level, boolean sameKey) {
+		return this.redLock.lock(sameKey ? "a" : "level:" + level)
+			.callAsync((lease) -> nestFutures(level + 1, sameKey));
 	}
 
 	@Test
