@@ -59,7 +59,7 @@
  * <li>Callers run {@code QuorumRedLockClient} with its tasks, {@code QuorumLocks},
  * {@code LeaseDelivery}, {@code HeldLease} and {@code LeaseNotifier}. These submit tasks
  * to the loop. Listeners and observation handlers run on the threads of callers or on the
- * executor. The loop only counts renewals and replies.
+ * executor. The meters for renewals and replies are updated on the loop.
  * <li>A timer checks whether leases have expired, even if the loop is late.
  * <li>The state that the loop and the timer share with callers is lock-free. A virtual
  * thread that is next in line for a lock may have no carrier for seconds, and would stall
