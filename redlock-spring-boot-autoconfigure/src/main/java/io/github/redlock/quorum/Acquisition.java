@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 import io.github.redlock.RedLockException;
 import io.github.redlock.quorum.master.LockRequest;
@@ -40,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * of the {@linkplain io.github.redlock.quorum.queue cohort lock}. Its wait in these
  * queues ends in one of three ways:
  * <ul>
- * <li>The holder ahead of it passes the lock on ({@link #passOnOrRelease}).
+ * <li>The holder ahead of it passes the lock on ({@link #tryPassOn}).
  * <li>It becomes the first without the lock. Its {@link Contender}, the global half, then
  * asks the masters. Only the first caller asks, so a process has one ticket for a key.
  * <li>It is cancelled ({@link #cancel}), or its wait time elapses ({@link QueueTimeout}).
@@ -243,36 +242,30 @@ final class Acquisition implements Contender.Caller {
 	}
 
 	/**
-	 * Leave the queues of this process, and let the next callers ask the masters.
+	 * Leave the queues of this process. The callers that become the first ask the
+	 * masters, unless the lock was passed on to them.
 	 */
 	void leaveLocalQueues() {
 		for (Acquisition next : this.context.callers().leave(this)) {
-			next.queueTimeout.stop();
-			next.runOrFail(next.contender::begin);
+			if (next.held == null) {
+				next.queueTimeout.stop();
+				next.runOrFail(next.contender::begin);
+			}
 		}
 	}
 
 	/**
-	 * Pass the lock on to the successor, or else release it, and leave the local queues.
-	 * @param release releases the lock on the masters, and does not throw
-	 * @return a future that completes once the lock is passed on or released
+	 * Pass the lock of this holder on to its successor, if the batch may continue.
+	 * @return whether the successor now has a lease
 	 */
-	CompletableFuture<Void> passOnOrRelease(Grant grant, Supplier<CompletableFuture<Void>> release) {
+	boolean tryPassOn(Grant grant) {
 		Acquisition successor = successor();
-		if (successor != null && successor.tryContinueBatch(grant)) {
-			// it has the same keys, so no other caller becomes the first
-			this.context.callers().leave(this);
-			return Futures.done();
+		if (successor == null) {
+			return false;
 		}
-		CompletableFuture<Void> released = release.get();
-		leaveLocalQueues();
-		return released;
-	}
-
-	private boolean tryContinueBatch(Grant previous) {
-		runOrFail(() -> previous.next(this.lease, this.options.atLeast(), this.quorum.clocks().now())
-			.ifPresent(this::succeed));
-		return this.held != null;
+		grant.next(successor.lease, successor.options.atLeast(), this.quorum.clocks().now())
+			.ifPresent((next) -> successor.runOrFail(() -> successor.succeed(next)));
+		return successor.held != null;
 	}
 
 	/**

@@ -45,7 +45,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A lease that this process holds, from a won {@link Round} until it is closed or lost.
  * Thread-safe, since it belongs to the caller: neither {@link #isValid()} nor the report
- * of a loss depends on the event loop. Its {@link LeaseKeeper} talks to the masters.
+ * of a loss depends on the event loop. Its {@link LeaseRenewer} and its
+ * {@link LeaseReleaser} talk to the masters.
  */
 final class HeldLease implements Lease {
 
@@ -61,7 +62,9 @@ final class HeldLease implements Lease {
 
 	private final LeaseNotifier notifier;
 
-	private final LeaseKeeper keeper;
+	private final LeaseRenewer renewer;
+
+	private final LeaseReleaser releaser;
 
 	private final LeaseState state;
 
@@ -82,13 +85,14 @@ final class HeldLease implements Lease {
 		this.quorum = context.quorum();
 		this.notifier = context.notifier();
 		this.state = new LeaseState(this.quorum.clocks(), grant, options);
-		this.keeper = new LeaseKeeper(this.quorum, grant.round(), this, caller);
+		this.renewer = new LeaseRenewer(this.quorum, grant.round(), this);
+		this.releaser = new LeaseReleaser(this.quorum, this, this.renewer, caller);
 	}
 
 	void begin() {
 		this.notifier.begun(this);
 		scheduleCheck();
-		this.keeper.begin();
+		this.renewer.begin();
 	}
 
 	/**
@@ -194,7 +198,7 @@ final class HeldLease implements Lease {
 	@Override
 	public void renew() {
 		StackGuard.requireRoomForRequest();
-		CompletableFuture<Boolean> renewed = this.quorum.loop().submit(this.keeper::renew);
+		CompletableFuture<Boolean> renewed = this.quorum.loop().submit(this.renewer::renew);
 		// the requests have timeouts of their own, which leave out delays in this process
 		Futures.awaitQuietly(renewed, remaining());
 		if (!isValid()) {
@@ -255,7 +259,7 @@ final class HeldLease implements Lease {
 			expire();
 		}
 		else {
-			this.quorum.loop().execute(() -> this.keeper.catchUpIfLate(left));
+			this.quorum.loop().execute(() -> this.renewer.catchUpIfLate(left));
 		}
 	}
 
@@ -263,7 +267,7 @@ final class HeldLease implements Lease {
 		boolean endsNow = !hasEnded();
 		lose();
 		// if the maximum was shortened, the masters would keep the lock for longer
-		if (endsNow && this.keeper.hasReachedMaxHold()) {
+		if (endsNow && this.renewer.hasReachedMaxHold()) {
 			beginClose();
 		}
 	}
@@ -274,7 +278,7 @@ final class HeldLease implements Lease {
 	void lose() {
 		if (this.state.lose()) {
 			cancelCheck();
-			this.quorum.loop().execute(this.keeper::lost);
+			this.releaser.abandon();
 			List<Runnable> actions = Stream.generate(this.lossActions::poll).takeWhile(Objects::nonNull).toList();
 			this.notifier.lost(this, actions).thenRun(() -> this.ended.complete(null));
 		}
@@ -312,7 +316,7 @@ final class HeldLease implements Lease {
 	@Override
 	public void deferRelease(CompletionStage<?> work) {
 		if (this.state.phase() != Phase.CLOSED) {
-			this.keeper.deferRelease(work);
+			this.releaser.deferUntil(work);
 		}
 	}
 
@@ -347,7 +351,7 @@ final class HeldLease implements Lease {
 		}
 		try {
 			cancelCheck();
-			return release(used);
+			return this.releaser.release(used);
 		}
 		finally {
 			this.ended.complete(null);
@@ -359,12 +363,7 @@ final class HeldLease implements Lease {
 		// the timer may not have noticed the expiry yet
 		lose();
 		boolean leftToExpire = this.shutDown && isDelivered();
-		return leftToExpire ? Futures.done() : release(used);
-	}
-
-	private CompletableFuture<Void> release(boolean used) {
-		Duration minimum = used ? options().atLeast().minus(heldByMonotonicClock()) : Duration.ZERO;
-		return this.keeper.release(minimum);
+		return leftToExpire ? Futures.done() : this.releaser.release(used);
 	}
 
 	/**

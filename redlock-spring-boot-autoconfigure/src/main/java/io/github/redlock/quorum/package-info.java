@@ -25,7 +25,7 @@
  * the call        the callers of   granted or     masters at   one server,   script on
  *                 this process     timed out      once         flow control  the server
  *                      |
- *                 HeldLease --> LeaseKeeper
+ *                 HeldLease --> LeaseRenewer, LeaseReleaser
  * }</pre>
  *
  * <h2>The path of one call</h2>
@@ -44,9 +44,10 @@
  * when a majority announces that the lock is free and this process is the first, when the
  * lease or a reservation expires, or after a second at the latest ({@code RetryTrigger}).
  * <li>A won round becomes a {@code HeldLease}, which {@code LeaseDelivery} returns to the
- * caller. Its {@code LeaseKeeper} extends the lock on all masters every third of the
- * lease. At the end, it releases the lock or passes it to the next caller in this
- * process.
+ * caller. Its {@code LeaseRenewer} extends the lock on all masters every third of the
+ * lease.
+ * <li>When the caller closes the lease, its {@code LeaseReleaser} passes the lock on to
+ * the next caller in this process, or releases it.
  * </ol>
  * An interrupt cancels the {@code Acquisition}, as does cancelling or completing its
  * future. It then begins no further round, and passes on or releases a lock that it
@@ -115,7 +116,7 @@
  * <h2>Where to change what</h2>
  * <ul>
  * <li>Whether a caller retries, and the back-off while masters fail: {@code RetryPolicy}
- * for acquisitions, and {@code LeaseKeeper.retryDelay} for renewals. Under contention,
+ * for acquisitions, and {@code LeaseRenewer.retryDelay} for renewals. Under contention,
  * there is no back-off: the next round depends on the replies and announcements of the
  * masters (each wait is limited to a second).
  * <li>How long a round waits for masters that have timed out: {@code Round.create} and
@@ -123,7 +124,7 @@
  * <li>How long a split vote waits for slow masters: {@code RetryPolicy.splitTimeout}.
  * <li>How often a suspended master is pinged, and a release retried:
  * {@code MasterWatch.MAINTENANCE_INTERVAL}.
- * <li>How a lock is restored on a master that lacks it: {@code LeaseKeeper.repair}.
+ * <li>How a lock is restored on a master that lacks it: {@code LeaseRenewer.repair}.
  * <li>How many callers of one process may pass on a lock, and for how long:
  * {@code LockRequest.BATCH_SIZE}, and the constants in {@code Grant}.
  * <li>How long a free lock is reserved for the first process in the queue: twice the node

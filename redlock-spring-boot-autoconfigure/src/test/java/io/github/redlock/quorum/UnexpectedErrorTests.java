@@ -214,7 +214,8 @@ class UnexpectedErrorTests {
 
 	/**
 	 * Callers wait for another process during an outage of the masters. Then they pass
-	 * the lock on, renew it, ask for it again, and release it.
+	 * the lock on, renew it, ask for it again, defer its release, retain it, and release
+	 * it.
 	 */
 	private static final class Scenario implements Clocks, Timer {
 
@@ -271,7 +272,8 @@ class UnexpectedErrorTests {
 			}
 			try (LogRecorder recorder = LogRecorder.of(EventLoop.class, Level.WARN, (entry) -> this.reported = true)) {
 				this.armed = true;
-				this.callers = IntStream.of(1, 1, 700, 1).mapToObj(this::holdFor).toList();
+				this.callers = List.of(holdFor(1), holdFor(1), holdFor(700), holdFor(1), deferReleaseFor(5),
+						holdFor(1, OPTIONS.withAtLeast(Duration.ofMillis(20))));
 				this.impatient = this.locks.acquireAsync(KEYS, OPTIONS.withWaitFor(Duration.ofMillis(20)));
 				this.impatient.whenComplete((lease, failure) -> record(failure));
 				this.world.run(Duration.ofSeconds(2));
@@ -307,8 +309,21 @@ class UnexpectedErrorTests {
 			return successor.isCompletedExceptionally() ? failure : null;
 		}
 
+		private CompletableFuture<Lease> deferReleaseFor(int millis) {
+			return holdFor(1).thenApply((lease) -> {
+				CompletableFuture<Boolean> work = new CompletableFuture<>();
+				lease.deferRelease(work);
+				this.world.schedule(() -> work.complete(true), Duration.ofMillis(millis));
+				return lease;
+			});
+		}
+
 		private CompletableFuture<Lease> holdFor(int millis) {
-			return this.locks.acquireAsync(KEYS, OPTIONS).whenComplete((lease, failure) -> {
+			return holdFor(millis, OPTIONS);
+		}
+
+		private CompletableFuture<Lease> holdFor(int millis, LockOptions options) {
+			return this.locks.acquireAsync(KEYS, options).whenComplete((lease, failure) -> {
 				record(failure);
 				if (lease != null) {
 					this.world.schedule(() -> this.releases.add(lease.closeAsync()), Duration.ofMillis(millis));

@@ -20,8 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 
 import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.Recovering;
@@ -35,11 +33,10 @@ import io.github.redlock.quorum.time.Durations;
 import io.github.redlock.quorum.time.EventLoop;
 import io.github.redlock.quorum.time.Moment;
 import io.github.redlock.quorum.time.Timer;
-import io.github.redlock.support.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the lock of a {@link HeldLease} on the masters, and finally releases it.
+ * Keeps the lock of a {@link HeldLease} on the masters. Confined to the event loop.
  * <p>
  * As the watchdog of Redisson does, it asks all masters to extend the lock every third of
  * the lease. The validity is extended once a majority confirms. A renewal never shortens
@@ -52,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * request already covers that time, so these renewals only restore the lock on masters
  * that have lost it.
  */
-final class LeaseKeeper {
+final class LeaseRenewer {
 
 	private static final int RENEWALS_PER_LEASE = 3;
 
@@ -64,8 +61,6 @@ final class LeaseKeeper {
 	private final Round round;
 
 	private final HeldLease lease;
-
-	private final Acquisition caller;
 
 	private Timer.Cancellable nextRenewal = Timer.Cancellable.NONE;
 
@@ -80,16 +75,10 @@ final class LeaseKeeper {
 
 	private boolean stopped;
 
-	/** What the release waits for. Only callers write it, synchronized on this. */
-	private volatile CompletableFuture<Void> pendingWork = Futures.done();
-
-	private @Nullable CompletableFuture<Void> released;
-
-	LeaseKeeper(Quorum quorum, Round round, HeldLease lease, Acquisition caller) {
+	LeaseRenewer(Quorum quorum, Round round, HeldLease lease) {
 		this.quorum = quorum;
 		this.round = round;
 		this.lease = lease;
-		this.caller = caller;
 	}
 
 	void begin() {
@@ -272,116 +261,19 @@ final class LeaseKeeper {
 		}).exceptionally(EventLoop::logFailure);
 	}
 
-	private void stop() {
+	/**
+	 * Keep the lock of a closed lease until {@link #stop()}.
+	 */
+	void retain() {
+		this.retained = true;
+		if (!this.lease.options().renew()) {
+			schedule(this::renew, Duration.ZERO);
+		}
+	}
+
+	void stop() {
 		this.stopped = true;
 		this.nextRenewal.cancel();
-	}
-
-	/**
-	 * Stop the renewals, and let the next caller ask the masters. The masters keep the
-	 * lock, since the holder may still be working.
-	 */
-	void lost() {
-		stop();
-		this.caller.leaveLocalQueues();
-	}
-
-	// runs on the thread of a caller
-	synchronized void deferRelease(CompletionStage<?> work) {
-		this.pendingWork = this.pendingWork.runAfterBoth(work.handle((result, failure) -> null), () -> {
-		});
-	}
-
-	/**
-	 * Release the lock once the pending work has ended, or pass it on to the next caller
-	 * in this process. Any thread may call this. Further calls change nothing.
-	 * @param minimum for how long the masters must still keep the lock
-	 * @return a future that completes once the lock is passed on, retained or released,
-	 * and at most one call timeout after the pending work; immediately if a lost lease
-	 * has pending work. It never fails.
-	 */
-	CompletableFuture<Void> release(Duration minimum) {
-		return submitRelease(() -> releaseAfterWork(minimum));
-	}
-
-	private CompletableFuture<Void> submitRelease(Supplier<CompletionStage<Void>> step) {
-		return this.quorum.loop().submitRelease(step).exceptionally(EventLoop::logFailure);
-	}
-
-	private CompletableFuture<Void> releaseAfterWork(Duration minimum) {
-		CompletableFuture<Void> work = this.pendingWork;
-		if (work.isDone()) {
-			return releaseNow(minimum);
-		}
-		Moment closed = this.quorum.clocks().now();
-		completeWithin(this.lease.remainingEvenIfClosed(), work);
-		CompletableFuture<Void> deferred = work.thenCompose((ended) -> submitRelease(
-				() -> releaseNow(minimum.minusNanos(this.quorum.clocks().nanoTime() - closed.nanos()))));
-		return this.lease.isLost() ? Futures.done() : deferred;
-	}
-
-	private CompletableFuture<Void> releaseNow(Duration minimum) {
-		if (this.released == null) {
-			// set first, so that a release that throws is not repeated
-			this.released = Futures.done();
-			// only a copy times out, so that the result of a slow release is still logged
-			this.released = retainPassOnOrRelease(minimum).copy();
-			completeWithin(this.quorum.callTimeout(), this.released);
-		}
-		return this.released;
-	}
-
-	private CompletableFuture<Void> retainPassOnOrRelease(Duration minimum) {
-		if (minimum.isPositive()) {
-			retainFor(minimum);
-			return Futures.done();
-		}
-		if (this.lease.isLost()) {
-			// the thread that has noticed the loss may not have submitted this yet
-			lost();
-			return CompletableFuture.allOf(this.round.release());
-		}
-		stop();
-		return this.caller.passOnOrRelease(this.lease.grant(), this::releaseOnMasters);
-	}
-
-	private void completeWithin(Duration limit, CompletableFuture<Void> future) {
-		if (!future.isDone()) {
-			Timer.Cancellable timeout = this.quorum.loop().schedule(() -> future.complete(null), limit);
-			future.thenRun(timeout::cancel);
-		}
-	}
-
-	// a failure is returned rather than thrown, so that the next caller still proceeds
-	private CompletableFuture<Void> releaseOnMasters() {
-		return Futures.done().thenCompose((begun) -> this.round.release()).thenAccept(this::log);
-	}
-
-	private void retainFor(Duration minimum) {
-		try {
-			this.quorum.loop().schedule(() -> {
-				stop();
-				this.round.release();
-			}, minimum);
-			this.retained = true;
-			if (!this.lease.options().renew()) {
-				schedule(this::renew, Duration.ZERO);
-			}
-		}
-		finally {
-			this.caller.leaveLocalQueues();
-		}
-	}
-
-	private void log(boolean confirmed) {
-		if (confirmed) {
-			this.quorum.releaseLogger().succeeded();
-		}
-		else {
-			this.quorum.releaseLogger()
-				.failed("release", "No majority of the masters confirmed the release of the lock on "
-						+ this.lease.keys() + "; where they still hold it, it expires with its lease at the latest");
-		}
 	}
 
 	private record Renewal(QuorumCall call, List<PendingRequest> requests) {
