@@ -120,7 +120,7 @@ final class InMemoryNode implements LockNode {
 	}
 
 	@Override
-	public CompletionStage<Boolean> extend(LockRequest request) {
+	public CompletionStage<@Nullable Boolean> extend(LockRequest request) {
 		return locked(() -> table.extend(prefixed(request)));
 	}
 

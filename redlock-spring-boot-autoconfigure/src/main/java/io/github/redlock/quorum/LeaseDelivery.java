@@ -77,7 +77,7 @@ final class LeaseDelivery {
 		catch (ExecutionException ex) {
 			Throwable failure = Objects.requireNonNull(ex.getCause());
 			observeAndNotify(failure);
-			throw LockFailures.rethrowable(failure, this.acquisition.keys());
+			throw LockFailures.rethrowable(failure, this.acquisition.keys(), "acquired");
 		}
 	}
 

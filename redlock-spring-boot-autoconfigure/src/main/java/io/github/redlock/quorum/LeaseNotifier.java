@@ -124,11 +124,11 @@ final class LeaseNotifier {
 		if (lease.isDelivered()) {
 			callbacks.add(() -> notifyListeners((listener) -> listener.lost(lease)));
 		}
-		return CompletableFuture.allOf(callbacks.stream().map(this::begin).toArray(CompletableFuture[]::new));
+		return CompletableFuture.allOf(callbacks.stream().map(this::runUrgently).toArray(CompletableFuture[]::new));
 	}
 
 	// the loss must be reported even if the executor rejects the task
-	private CompletableFuture<?> begin(Runnable callback) {
+	private CompletableFuture<?> runUrgently(Runnable callback) {
 		return CompletableFuture.runAsync(callback,
 				(task) -> Futures.executeOrRun(this.callbacks::executeUrgent, task));
 	}

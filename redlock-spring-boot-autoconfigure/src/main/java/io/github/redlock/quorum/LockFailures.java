@@ -159,12 +159,16 @@ final class LockFailures {
 				keys);
 	}
 
-	static RedLockException rethrowable(@Nullable Throwable failure, List<String> keys) {
+	/**
+	 * Prepare the failure of a future for a caller that has waited for it.
+	 * @param action what cannot be done with the lock, such as "acquired"
+	 */
+	static RedLockException rethrowable(@Nullable Throwable failure, List<String> keys, String action) {
 		if (failure instanceof RedLockException expected) {
 			expected.fillInStackTrace();
 			return expected;
 		}
-		return new RedLockException("The lock on " + KeyLists.abbreviate(keys) + " cannot be acquired", keys, failure);
+		return new RedLockException("The lock on " + KeyLists.abbreviate(keys) + " cannot be " + action, keys, failure);
 	}
 
 }

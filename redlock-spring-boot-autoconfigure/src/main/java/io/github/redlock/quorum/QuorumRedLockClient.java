@@ -86,7 +86,7 @@ public final class QuorumRedLockClient implements RedLockClient {
 					ex);
 		}
 		catch (ExecutionException ex) {
-			throw LockFailures.rethrowable(ex.getCause(), List.of(key));
+			throw LockFailures.rethrowable(ex.getCause(), List.of(key), "inspected");
 		}
 	}
 

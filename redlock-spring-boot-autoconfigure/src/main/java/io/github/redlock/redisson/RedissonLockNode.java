@@ -213,7 +213,7 @@ final class RedissonLockNode implements LockNode {
 	}
 
 	@Override
-	public CompletionStage<Boolean> extend(LockRequest request) {
+	public CompletionStage<@Nullable Boolean> extend(LockRequest request) {
 		long[] arguments = { LockOperation.millis(request.lease()), this.tokenRetention };
 		// a single server that has forgotten the lock refuses anyway
 		return execute(this.connection.isGroup() ? LockOperation.acknowledgedExtension(request, arguments)

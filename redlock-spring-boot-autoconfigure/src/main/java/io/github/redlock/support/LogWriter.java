@@ -23,8 +23,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Writes the log entries of threads that must not block, in their order, on a thread of
- * its own. An appender can block for seconds: its output may be full, or a virtual thread
+ * Writes the log entries of threads that must not block, in order, on a thread of its
+ * own. An appender can block for seconds: its output may be full, or a virtual thread
  * without a carrier may be next in line for its lock. This applies to the loggers of
  * {@link Loggers} that write to Commons Logging. Thread-safe.
  *

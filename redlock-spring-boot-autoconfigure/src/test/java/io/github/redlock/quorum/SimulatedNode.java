@@ -186,7 +186,7 @@ final class SimulatedNode implements LockNode {
 	}
 
 	@Override
-	public CompletionStage<Boolean> extend(LockRequest request) {
+	public CompletionStage<@Nullable Boolean> extend(LockRequest request) {
 		this.client.requests(request);
 		if (this.bug == PlantedBug.RENEWALS_LAST && this.client.waitingRounds() > 0) {
 			Overtaken renewal = new Overtaken(this.acquisitions + this.client.waitingRounds(),

@@ -121,7 +121,7 @@ public interface LockNode {
 	 * @return whether the keys were renewed, or {@code null} if the master does not vote
 	 * at the moment
 	 */
-	CompletionStage<Boolean> extend(LockRequest request);
+	CompletionStage<@Nullable Boolean> extend(LockRequest request);
 
 	/**
 	 * Scan a bounded number of keys, and return the locks among them.

@@ -70,7 +70,7 @@ public record Quorum(List<Master> masters, int majority, QuorumSettings settings
 		Quorum quorum = new Quorum(masters, QuorumSettings.majorityOf(nodes.size()), settings, new SteadyClocks(clocks),
 				loop, limiter, new OutageLogger(clocks, Level.INFO, "the quorum recovers", "The quorum has recovered"),
 				new OutageLogger(clocks, Level.INFO, "locks are renewed again", "Locks are renewed again"),
-				new OutageLogger(clocks, Level.DEBUG, "the quorum recovers", "Locks are released again"));
+				new OutageLogger(clocks, Level.DEBUG, "locks are released again", "Locks are released again"));
 		nodes.forEach((node) -> node.setAgreedTime(quorum::agreedTime));
 		return quorum;
 	}

@@ -269,7 +269,7 @@ public final class EventLoop implements Executor, Timer {
 		this.throttled += (task.backlog != null) ? 1 : 0;
 	}
 
-	// a throttled task makes room for the next one in a backlog
+	// the next task of a backlog replaces a throttled one; first, since adding may fail
 	private Runnable takeReadyTask() {
 		if (this.ready.element().backlog != null) {
 			Queue<Task> backlog = this.releaseBacklog.isEmpty() ? this.callerBacklog : this.releaseBacklog;
