@@ -226,7 +226,8 @@ class FaultyMastersTests {
 				return output.toString().contains("The quorum has recovered, ");
 			});
 		}
-		assertThat(output.toString().lines().filter((line) -> line.contains("until the quorum recovers")))
+		assertThat(
+				output.toString().lines().filter((line) -> line.matches(".* until (the quorum|locks are released) .*")))
 			.allMatch((line) -> line.contains("WARN"))
 			.satisfiesExactly(
 					(line) -> assertThat(line)

@@ -19,6 +19,7 @@ package io.github.redlock.quorum.time;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -39,8 +40,9 @@ import org.jspecify.annotations.Nullable;
  * one, and must not block. Thread-safe.
  * <p>
  * Tasks run in the order of their submission. But a burst of callers must not delay
- * renewals and replies, so their tasks are <i>throttled</i>: only a few are ready at a
- * time. The others wait in two backlogs, of which the releases go first.
+ * renewals and replies, so their tasks are <i>throttled</i>: only one is ready at a time.
+ * The others wait in two backlogs. Releases go first, since their locks are idle
+ * meanwhile.
  */
 public final class EventLoop implements Executor, Timer {
 
@@ -51,12 +53,6 @@ public final class EventLoop implements Executor, Timer {
 
 	/** A turn also ends after this many tasks. */
 	private static final int MAX_TASKS_IN_A_ROW = 256;
-
-	/**
-	 * How many throttled tasks are ready at most. A release waits behind them while its
-	 * lock is idle, so a larger limit would slow down hand-overs while many callers fail.
-	 */
-	private static final int MAX_THROTTLED = 4;
 
 	private final AtomicBoolean running = new AtomicBoolean();
 
@@ -70,8 +66,7 @@ public final class EventLoop implements Executor, Timer {
 
 	private final Queue<Task> callerBacklog = new ConcurrentLinkedQueue<>();
 
-	/** How many of the ready tasks are throttled. */
-	private int throttled;
+	private boolean throttledTaskReady;
 
 	private final Executor thread;
 
@@ -246,40 +241,39 @@ public final class EventLoop implements Executor, Timer {
 		}
 	}
 
-	// there is a backlog only while throttled tasks are ready
 	private boolean hasTasks() {
-		return !this.ready.isEmpty() || !this.submitted.isEmpty();
+		return !this.ready.isEmpty() || !this.submitted.isEmpty() || !nextBacklog().isEmpty();
 	}
 
+	// each task is added before it is removed, so that a lack of memory loses none
 	private void sortSubmittedTasks() {
 		for (Task task = this.submitted.peek(); task != null; task = this.submitted.peek()) {
-			if (task.backlog != null && this.throttled == MAX_THROTTLED) {
-				task.backlog.add(task);
-			}
-			else {
-				makeReady(task);
-			}
-			// last, so that a lack of memory loses no task
+			Objects.requireNonNullElse(task.backlog, this.ready).add(task);
 			this.submitted.remove();
+			admitThrottledTask();
+		}
+		admitThrottledTask();
+	}
+
+	private void admitThrottledTask() {
+		Queue<Task> backlog = nextBacklog();
+		if (!this.throttledTaskReady && !backlog.isEmpty()) {
+			this.ready.add(backlog.element());
+			backlog.remove();
+			this.throttledTaskReady = true;
 		}
 	}
 
-	private void makeReady(Task task) {
-		this.ready.add(task);
-		this.throttled += (task.backlog != null) ? 1 : 0;
+	private Queue<Task> nextBacklog() {
+		return this.releaseBacklog.isEmpty() ? this.callerBacklog : this.releaseBacklog;
 	}
 
-	// the next task of a backlog replaces a throttled one; first, since adding may fail
 	private Runnable takeReadyTask() {
-		if (this.ready.element().backlog != null) {
-			Queue<Task> backlog = this.releaseBacklog.isEmpty() ? this.callerBacklog : this.releaseBacklog;
-			if (!backlog.isEmpty()) {
-				makeReady(backlog.element());
-				backlog.remove();
-			}
-			this.throttled--;
+		Task task = this.ready.remove();
+		if (task.backlog != null) {
+			this.throttledTaskReady = false;
 		}
-		return this.ready.remove().code;
+		return task.code;
 	}
 
 	/**

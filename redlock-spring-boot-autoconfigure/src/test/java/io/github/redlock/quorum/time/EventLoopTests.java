@@ -121,11 +121,19 @@ class EventLoopTests {
 	}
 
 	@Test
-	void aReleaseWaitsForOnlyAFewCallersOfABurst() {
+	void aReleaseWaitsForOnlyOneCallerOfABurst() {
 		IntStream.range(0, 1000).forEach((i) -> this.loop.executeForCaller(() -> this.ran.add("caller")));
 		this.loop.submitRelease(() -> CompletableFuture.completedStage(this.ran.add("release")));
 		runThread();
-		assertThat(this.ran.indexOf("release")).isBetween(0, 5);
+		assertThat(this.ran.indexOf("release")).isEqualTo(1);
+	}
+
+	@Test
+	void aReleaseThatArrivesWhileACallerIsServedRunsNext() {
+		this.loop.executeForCaller(() -> this.loop.executeRelease(() -> this.ran.add("release")));
+		IntStream.range(0, 1000).forEach((i) -> this.loop.executeForCaller(() -> this.ran.add("caller")));
+		runThread();
+		assertThat(this.ran).hasSize(1001).startsWith("release");
 	}
 
 	@ParameterizedTest
@@ -171,13 +179,12 @@ class EventLoopTests {
 	}
 
 	@Test
-	void aFewCallersAndReleasesKeepTheirOrderAmongOtherTasks() {
+	void aReleaseDoesNotOvertakeASingleCallerThatCouldInheritItsLock() {
 		this.loop.execute(() -> this.ran.add("reply"));
 		this.loop.executeForCaller(() -> this.ran.add("caller"));
-		this.loop.submitRelease(() -> CompletableFuture.completedStage(this.ran.add("release")));
-		this.loop.execute(() -> this.ran.add("renewal"));
+		this.loop.executeRelease(() -> this.ran.add("release"));
 		runThread();
-		assertThat(this.ran).containsExactly("reply", "caller", "release", "renewal");
+		assertThat(this.ran).containsExactly("reply", "caller", "release");
 	}
 
 	@Test
