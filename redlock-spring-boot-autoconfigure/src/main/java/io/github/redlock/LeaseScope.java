@@ -21,6 +21,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
 import java.util.function.Predicate;
 
 import org.jspecify.annotations.Nullable;
@@ -47,19 +48,24 @@ public final class LeaseScope implements AutoCloseable {
 	/** Whether the work may continue after the surrounding leases are released. */
 	private final boolean asynchronous;
 
+	/** Is done once the work has ended, if that is an asynchronous task under a lock. */
+	private final @Nullable Future<?> task;
+
 	/** The scope to restore, which belongs to this thread, unlike {@code outer}. */
 	private final @Nullable LeaseScope previous;
 
-	private LeaseScope(List<Lease> leases, @Nullable LeaseScope outer, boolean asynchronous,
+	private LeaseScope(List<Lease> leases, @Nullable LeaseScope outer, boolean asynchronous, @Nullable Future<?> task,
 			@Nullable LeaseScope previous) {
 		this.leases = leases;
 		this.outer = outer;
 		this.asynchronous = asynchronous;
+		this.task = task;
 		this.previous = previous;
 	}
 
-	private static LeaseScope enter(List<Lease> leases, @Nullable LeaseScope outer, boolean asynchronous) {
-		LeaseScope scope = new LeaseScope(leases, outer, asynchronous, current.get());
+	private static LeaseScope enter(List<Lease> leases, @Nullable LeaseScope outer, boolean asynchronous,
+			@Nullable Future<?> task) {
+		LeaseScope scope = new LeaseScope(leases, outer, asynchronous, task, current.get());
 		current.set(scope);
 		return scope;
 	}
@@ -81,7 +87,7 @@ public final class LeaseScope implements AutoCloseable {
 	 * @return the scope, to be closed by the same thread
 	 */
 	public static LeaseScope open(List<? extends Lease> leases) {
-		return enter(List.copyOf(leases), current.get(), false);
+		return enter(List.copyOf(leases), current.get(), false, null);
 	}
 
 	/**
@@ -91,10 +97,23 @@ public final class LeaseScope implements AutoCloseable {
 	 * leases of the caller on which the task depends as well
 	 * @param outer the scope of the caller, open or closed, or {@code null} if there is
 	 * none
+	 * @param task is done once the task has ended
 	 * @return the scope, to be closed by the same thread
 	 */
-	public static LeaseScope openAsync(List<? extends Lease> leases, @Nullable LeaseScope outer) {
-		return enter(List.copyOf(leases), withoutEnded(outer), true);
+	public static LeaseScope openAsync(List<? extends Lease> leases, @Nullable LeaseScope outer, Future<?> task) {
+		return enter(List.copyOf(leases), withoutEnded(outer), true, task);
+	}
+
+	/**
+	 * Open a scope on the current thread for asynchronous work without a lease of its
+	 * own, such as a fallback. The leases of its caller cover their keys until they are
+	 * released.
+	 * @param outer the scope of the caller, open or closed, or {@code null} if there is
+	 * none
+	 * @return the scope, to be closed by the same thread
+	 */
+	public static LeaseScope openAsync(@Nullable LeaseScope outer) {
+		return enter(List.of(), withoutEnded(outer), true, null);
 	}
 
 	// tasks that start each other would otherwise keep all former leases
@@ -104,7 +123,8 @@ public final class LeaseScope implements AutoCloseable {
 		}
 		LeaseScope outer = withoutEnded(scope.outer);
 		List<Lease> leases = scope.leases.stream().filter(Lease::isValid).toList();
-		return leases.isEmpty() ? outer : new LeaseScope(leases, outer, scope.asynchronous, null);
+		boolean ended = leases.isEmpty() || (scope.task != null && scope.task.isDone());
+		return ended ? outer : new LeaseScope(leases, outer, scope.asynchronous, scope.task, null);
 	}
 
 	/**
@@ -113,7 +133,8 @@ public final class LeaseScope implements AutoCloseable {
 	 * @return the resumed scope, to be closed by the same thread
 	 */
 	public static LeaseScope resume(@Nullable LeaseScope scope) {
-		return (scope != null) ? enter(scope.leases, scope.outer, scope.asynchronous) : enter(List.of(), null, false);
+		return (scope != null) ? enter(scope.leases, scope.outer, scope.asynchronous, scope.task)
+				: enter(List.of(), null, false, null);
 	}
 
 	/**
@@ -155,7 +176,7 @@ public final class LeaseScope implements AutoCloseable {
 		// see resume(null)
 		boolean hasLeftAll = (scope != null && scope.leases.isEmpty() && scope.outer == null);
 		List<Lease> leases = hasLeftAll ? List.of() : boundLeases();
-		return leases.isEmpty() ? scope : new LeaseScope(leases, scope, false, null);
+		return leases.isEmpty() ? scope : new LeaseScope(leases, scope, false, null, null);
 	}
 
 	/**
@@ -202,12 +223,12 @@ public final class LeaseScope implements AutoCloseable {
 
 	/**
 	 * Return how many asynchronous tasks under a lock are nested in each other.
-	 * @return their number in this scope and the surrounding ones
+	 * @return the number of unfinished ones in this scope and the surrounding ones
 	 */
 	public int asynchronousDepth() {
 		int depth = 0;
 		for (LeaseScope scope = this; scope != null; scope = scope.outer) {
-			depth += (scope.asynchronous && !scope.leases.isEmpty()) ? 1 : 0;
+			depth += (scope.task != null && !scope.task.isDone()) ? 1 : 0;
 		}
 		return depth;
 	}

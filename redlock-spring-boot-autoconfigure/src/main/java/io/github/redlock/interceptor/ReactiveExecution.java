@@ -16,7 +16,6 @@
 
 package io.github.redlock.interceptor;
 
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -142,7 +141,7 @@ final class ReactiveExecution implements Execution {
 
 	// the leases of the caller also cover the fallback
 	private Flux<Object> fallback(LockedCall call, RedLockException refusal, @Nullable LeaseScope callerScope) {
-		try (LeaseScope scope = LeaseScope.openAsync(List.of(), callerScope)) {
+		try (LeaseScope scope = LeaseScope.openAsync(callerScope)) {
 			Object result = call.handle(refusal);
 			Flux<Object> work = (result != null) ? publisher(call, result) : Flux.empty();
 			// a caller without a context may release its leases before the fallback ends
@@ -251,7 +250,7 @@ final class ReactiveExecution implements Execution {
 				Operators.onDiscard(element, currentContext());
 				return;
 			}
-			try (LeaseScope _ = LeaseScope.openAsync(List.of(), this.callerScope)) {
+			try (LeaseScope _ = LeaseScope.openAsync(this.callerScope)) {
 				this.caller.onNext(element);
 			}
 			catch (Throwable ex) {

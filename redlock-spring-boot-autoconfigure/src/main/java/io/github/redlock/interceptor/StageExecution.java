@@ -16,7 +16,6 @@
 
 package io.github.redlock.interceptor;
 
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -130,7 +129,7 @@ final class StageExecution implements Execution {
 		Futures.onComplete(locked, (result, failure) -> {
 			if (failure instanceof RedLockException refusal && !invocation.isStarted() && call.handles(refusal)) {
 				// the leases of the caller also cover the fallback
-				try (LeaseScope _ = LeaseScope.openAsync(List.of(), callerScope)) {
+				try (LeaseScope _ = LeaseScope.openAsync(callerScope)) {
 					completeWithFallback(call, refusal, outcome);
 				}
 			}

@@ -58,6 +58,9 @@ final class GuardedTask {
 	/** The keys of the new lease, or none if the task needs no new lease. */
 	private final List<String> missing;
 
+	/** Completes when the stage of an asynchronous task does. */
+	private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+
 	/** Complete unless the stage of an asynchronous task is being cancelled. */
 	private volatile CompletableFuture<Void> cancellation = Futures.done();
 
@@ -173,7 +176,7 @@ final class GuardedTask {
 		HeldLease lease = this.leases.getFirst();
 		try {
 			CompletionStage<T> stage;
-			try (LeaseScope _ = LeaseScope.openAsync(this.leases, this.callerScope)) {
+			try (LeaseScope _ = LeaseScope.openAsync(this.leases, this.callerScope, this.ended)) {
 				stage = Objects.requireNonNull(task.apply(lease), () -> "The task under the lock on " + lease.keys()
 						+ " must not return null instead of a CompletionStage");
 			}
@@ -201,6 +204,7 @@ final class GuardedTask {
 			@Nullable T value, @Nullable Throwable failure) {
 		// a cancelled stage may complete before it stops its work
 		this.cancellation.thenRun(() -> {
+			this.ended.complete(null);
 			LeaseLostException lost = lost();
 			// a failure to close must not replace the outcome of the task
 			Futures.onComplete(closeNewLease(task), (released, closeFailure) -> {

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 
 import io.github.redlock.Lease;
 import io.github.redlock.LeaseLostException;
@@ -202,6 +203,28 @@ class NestingTests {
 		Mono<Lease> poll = this.accounts.mono("a", (lease) -> Mono.just(lease).delayElement(Duration.ofMillis(1)));
 		Mono<Lease> polls = this.accounts.mono("a", (outer) -> poll.repeat(2 * MAX_DEPTH).last());
 		assertThat(polls.toFuture()).succeedsWithin(Duration.ofSeconds(20));
+	}
+
+	@Test
+	void tasksThatFollowEachOtherUnderOneLockAreNotNested() {
+		CompletableFuture<Integer> open = this.redLock.lock("a").callAsync((outer) -> runInSequence(4 * MAX_DEPTH));
+		assertThat(open).succeedsWithin(Duration.ofSeconds(20)).matches((leases) -> leases < MAX_DEPTH);
+	}
+
+	// each task ends within its scope, as on an executor that propagates the context
+	private CompletableFuture<Integer> runInSequence(int tasks) {
+		CompletableFuture<Integer> work = new CompletableFuture<>();
+		AtomicReference<LeaseScope> scope = new AtomicReference<>();
+		CompletableFuture<Integer> rest = this.redLock.lock("a").callAsync((lease) -> {
+			scope.set(LeaseScope.current());
+			return work;
+		}).thenCompose((open) -> (tasks == 1) ? CompletableFuture.completedFuture(open) : runInSequence(tasks - 1));
+		THREADS.execute(() -> {
+			try (LeaseScope _ = LeaseScope.resume(scope.get())) {
+				work.complete(LeaseScope.openLeases().size());
+			}
+		});
+		return rest;
 	}
 
 	private Mono<Lease> nestMonos(int levels, boolean sameKey, Mono<Lease> innermost) {
