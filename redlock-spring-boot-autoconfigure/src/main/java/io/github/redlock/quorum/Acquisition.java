@@ -263,8 +263,8 @@ final class Acquisition implements Contender.Caller {
 		if (successor == null) {
 			return false;
 		}
-		grant.next(successor.lease, successor.options.atLeast(), this.quorum.clocks().now())
-			.ifPresent((next) -> successor.runOrFail(() -> successor.succeed(next)));
+		successor.runOrFail(() -> grant.next(successor.lease, successor.options.atLeast(), this.quorum.clocks().now())
+			.ifPresent(successor::succeed));
 		return successor.held != null;
 	}
 

@@ -78,7 +78,7 @@ final class HeldLease implements Lease {
 
 	private volatile QuorumObserver.Holding observation = QuorumObserver.Holding.NONE;
 
-	/** Whether a lost lease keeps its lock when it is closed. */
+	/** Whether the application is shutting down. */
 	private volatile boolean shutDown;
 
 	HeldLease(AcquisitionContext context, Grant grant, LockOptions options, Acquisition caller) {
@@ -278,7 +278,7 @@ final class HeldLease implements Lease {
 	void lose() {
 		if (this.state.lose()) {
 			cancelCheck();
-			this.releaser.abandon();
+			this.releaser.letExpire();
 			List<Runnable> actions = Stream.generate(this.lossActions::poll).takeWhile(Objects::nonNull).toList();
 			this.notifier.lost(this, actions).thenRun(() -> this.ended.complete(null));
 		}

@@ -36,8 +36,9 @@ import org.jspecify.annotations.Nullable;
  * <li>It is <i>passed on</i> to the next caller in this process, without a request.
  * <li>It is <i>released</i> on the masters.
  * </ol>
- * In each case, the holder then leaves the local queues, so that the next caller
- * proceeds. Any thread may call the methods, which submit tasks to the event loop.
+ * In each case, the holder then leaves the local queues. Unless the next caller has
+ * received the lock, it asks the masters. Any thread may call the methods, which submit
+ * tasks to the event loop.
  */
 final class LeaseReleaser {
 
@@ -64,9 +65,10 @@ final class LeaseReleaser {
 
 	/**
 	 * After a loss or an unexpected error, stop the renewals, and let the next caller ask
-	 * the masters. They keep the lock for now, since its holder may still be working.
+	 * the masters. They keep the lock until it expires or is released, since its holder
+	 * may still be working.
 	 */
-	void abandon() {
+	void letExpire() {
 		this.quorum.loop().execute(() -> {
 			this.renewer.stop();
 			this.holder.leaveLocalQueues();
@@ -91,15 +93,17 @@ final class LeaseReleaser {
 				return this.pendingWork.isDone() ? releaseOnce(used) : releaseAfterWork(used);
 			}
 			catch (RuntimeException | Error ex) {
-				abandon();
+				letExpire();
 				throw ex;
 			}
 		}).exceptionally(EventLoop::logFailure);
 	}
 
 	private CompletableFuture<Void> releaseAfterWork(boolean used) {
-		CompletableFuture<Void> released = completeWithin(this.lease.remainingEvenIfClosed(), this.pendingWork)
-			.thenCompose((ended) -> release(used));
+		CompletableFuture<Void> work = this.pendingWork;
+		// work that outlasts the lease counts as ended
+		completeWithin(this.lease.remainingEvenIfClosed(), work);
+		CompletableFuture<Void> released = work.thenCompose((ended) -> release(used));
 		return this.lease.isLost() ? Futures.done() : released;
 	}
 
@@ -108,7 +112,8 @@ final class LeaseReleaser {
 			// set first, so that an attempt that throws is not repeated
 			this.result = Futures.done();
 			// only a copy times out, so that the result of a slow release is still logged
-			this.result = completeWithin(this.quorum.callTimeout(), retainPassOnOrRelease(used).copy());
+			this.result = retainPassOnOrRelease(used).copy();
+			completeWithin(this.quorum.callTimeout(), this.result);
 			this.holder.leaveLocalQueues();
 		}
 		return this.result;
@@ -135,12 +140,11 @@ final class LeaseReleaser {
 		this.renewer.retain();
 	}
 
-	private CompletableFuture<Void> completeWithin(Duration limit, CompletableFuture<Void> future) {
+	private void completeWithin(Duration limit, CompletableFuture<Void> future) {
 		if (!future.isDone()) {
 			Timer.Cancellable timeout = this.quorum.loop().schedule(() -> future.complete(null), limit);
 			future.thenRun(timeout::cancel);
 		}
-		return future;
 	}
 
 	private void log(boolean confirmed) {
