@@ -48,7 +48,7 @@ public final class LeaseScope implements AutoCloseable {
 	/** Whether the work may continue after the surrounding leases are released. */
 	private final boolean asynchronous;
 
-	/** Is done once the work has ended, if that is an asynchronous task under a lock. */
+	/** Completes when an asynchronous task ends; {@code null} for other work. */
 	private final @Nullable Future<?> task;
 
 	/** The scope to restore, which belongs to this thread, unlike {@code outer}. */
@@ -97,7 +97,7 @@ public final class LeaseScope implements AutoCloseable {
 	 * leases of the caller on which the task depends as well
 	 * @param outer the scope of the caller, open or closed, or {@code null} if there is
 	 * none
-	 * @param task is done once the task has ended
+	 * @param task a future that completes when the task ends
 	 * @return the scope, to be closed by the same thread
 	 */
 	public static LeaseScope openAsync(List<? extends Lease> leases, @Nullable LeaseScope outer, Future<?> task) {
@@ -123,7 +123,7 @@ public final class LeaseScope implements AutoCloseable {
 		}
 		LeaseScope outer = withoutEnded(scope.outer);
 		List<Lease> leases = scope.leases.stream().filter(Lease::isValid).toList();
-		boolean ended = leases.isEmpty() || (scope.task != null && scope.task.isDone());
+		boolean ended = (scope.task != null) ? scope.task.isDone() : leases.isEmpty();
 		return ended ? outer : new LeaseScope(leases, outer, scope.asynchronous, scope.task, null);
 	}
 

@@ -58,7 +58,7 @@ final class GuardedTask {
 	/** The keys of the new lease, or none if the task needs no new lease. */
 	private final List<String> missing;
 
-	/** Completes when the stage of an asynchronous task does. */
+	/** Completes when an asynchronous task has ended, before its lease is closed. */
 	private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
 	/** Complete unless the stage of an asynchronous task is being cancelled. */

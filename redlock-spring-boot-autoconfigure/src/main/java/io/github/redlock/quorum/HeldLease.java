@@ -278,7 +278,7 @@ final class HeldLease implements Lease {
 	void lose() {
 		if (this.state.lose()) {
 			cancelCheck();
-			this.releaser.letExpire();
+			this.releaser.stopRenewingAndLeaveQueues();
 			List<Runnable> actions = Stream.generate(this.lossActions::poll).takeWhile(Objects::nonNull).toList();
 			this.notifier.lost(this, actions).thenRun(() -> this.ended.complete(null));
 		}

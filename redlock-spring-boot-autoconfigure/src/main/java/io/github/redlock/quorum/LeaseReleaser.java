@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * <li>It is <i>passed on</i> to the next caller in this process, without a request.
  * <li>It is <i>released</i> on the masters.
  * </ol>
- * In each case, the holder then leaves the local queues. Unless the next caller has
- * received the lock, it asks the masters. Any thread may call the methods, which submit
+ * In each case, the holder then leaves the local queues. The next caller asks the
+ * masters, unless it has received the lock. Any thread may call the methods, which submit
  * tasks to the event loop.
  */
 final class LeaseReleaser {
@@ -68,7 +68,7 @@ final class LeaseReleaser {
 	 * the masters. They keep the lock until it expires or is released, since its holder
 	 * may still be working.
 	 */
-	void letExpire() {
+	void stopRenewingAndLeaveQueues() {
 		this.quorum.loop().execute(() -> {
 			this.renewer.stop();
 			this.holder.leaveLocalQueues();
@@ -93,7 +93,7 @@ final class LeaseReleaser {
 				return this.pendingWork.isDone() ? releaseOnce(used) : releaseAfterWork(used);
 			}
 			catch (RuntimeException | Error ex) {
-				letExpire();
+				stopRenewingAndLeaveQueues();
 				throw ex;
 			}
 		}).exceptionally(EventLoop::logFailure);

@@ -47,8 +47,8 @@
  * caller. Its {@code LeaseRenewer} extends the lock on all masters every third of the
  * lease.
  * <li>When the caller closes the lease, its {@code LeaseReleaser} passes the lock on to
- * the next caller in this process, or releases it. {@code atLeast} and
- * {@code deferRelease} postpone that.
+ * the next caller in this process, or releases it. It first waits for deferred work, and
+ * retains the lock for the rest of {@code atLeast}.
  * </ol>
  * An interrupt cancels the {@code Acquisition}, as does cancelling or completing its
  * future. It then begins no further round, and passes on or releases a lock that it

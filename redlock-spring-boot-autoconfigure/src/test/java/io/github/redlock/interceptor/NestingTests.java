@@ -199,6 +199,20 @@ class NestingTests {
 	}
 
 	@Test
+	void nestedTasksCountEvenIfTheirLeasesHaveEnded() {
+		assertThat(nestWithoutLeases(2 * MAX_DEPTH)).failsWithin(Duration.ofSeconds(20))
+			.withThrowableThat()
+			.withMessageContaining("is nested in 64 asynchronous locked calls");
+	}
+
+	private CompletableFuture<Integer> nestWithoutLeases(int levels) {
+		return (levels == 0) ? CompletableFuture.completedFuture(0) : this.redLock.lock("a").callAsync((lease) -> {
+			lease.close();
+			return nestWithoutLeases(levels - 1);
+		});
+	}
+
+	@Test
 	void repeatedReactiveCallsAreNotNested() {
 		Mono<Lease> poll = this.accounts.mono("a", (lease) -> Mono.just(lease).delayElement(Duration.ofMillis(1)));
 		Mono<Lease> polls = this.accounts.mono("a", (outer) -> poll.repeat(2 * MAX_DEPTH).last());
