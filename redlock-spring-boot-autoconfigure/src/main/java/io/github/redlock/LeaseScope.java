@@ -94,7 +94,7 @@ public final class LeaseScope implements AutoCloseable {
 	 * Open a scope on the current thread for an asynchronous task. Its caller may release
 	 * the surrounding leases before the task ends.
 	 * @param leases the lease that is current until the scope is closed, followed by the
-	 * leases of the caller on which the task depends as well
+	 * leases of the caller on which the task depends as well; empty for a fallback
 	 * @param outer the scope of the caller, open or closed, or {@code null} if there is
 	 * none
 	 * @param task a future that completes when the task ends
@@ -106,7 +106,7 @@ public final class LeaseScope implements AutoCloseable {
 
 	/**
 	 * Open a scope on the current thread for asynchronous work without a lease of its
-	 * own, such as a fallback. The leases of its caller cover their keys until they are
+	 * own, such as a subscriber. The leases of its caller cover their keys until they are
 	 * released.
 	 * @param outer the scope of the caller, open or closed, or {@code null} if there is
 	 * none

@@ -16,6 +16,7 @@
 
 package io.github.redlock.interceptor;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -29,6 +30,11 @@ import org.jspecify.annotations.Nullable;
  * Runs a method that returns a {@link CompletionStage} or a {@link CompletableFuture}.
  */
 final class StageExecution implements Execution {
+
+	private static final int MAX_COMPLETIONS_PER_STACK = 64;
+
+	/** How many outcomes of fallbacks the current thread is completing. */
+	private static final ScopedValue<Integer> COMPLETIONS = ScopedValue.newInstance();
 
 	private final boolean checkResults;
 
@@ -128,8 +134,8 @@ final class StageExecution implements Execution {
 		Futures.onComplete(outcome, (result, failure) -> Futures.complete(locked, result, failure));
 		Futures.onComplete(locked, (result, failure) -> {
 			if (failure instanceof RedLockException refusal && !invocation.isStarted() && call.handles(refusal)) {
-				// the leases of the caller also cover the fallback
-				try (LeaseScope _ = LeaseScope.openAsync(callerScope)) {
+				// the caller's leases cover the fallback, which counts as a nested task
+				try (LeaseScope _ = LeaseScope.openAsync(List.of(), callerScope, outcome)) {
 					completeWithFallback(call, refusal, outcome);
 				}
 			}
@@ -146,7 +152,8 @@ final class StageExecution implements Execution {
 			CompletionStage<@Nullable Object> stage = stage(call.handle(refusal));
 			if (stage != null) {
 				Futures.onCancel(outcome, (cancellation) -> stage.toCompletableFuture().cancel(true));
-				stage.whenComplete((result, failure) -> Futures.complete(outcome, result, failure));
+				stage.whenComplete(
+						(result, failure) -> runOnShallowStack(() -> Futures.complete(outcome, result, failure)));
 			}
 			else {
 				outcome.complete(null);
@@ -154,6 +161,21 @@ final class StageExecution implements Execution {
 		}
 		catch (Throwable ex) {
 			outcome.completeExceptionally(ex);
+		}
+	}
+
+	/**
+	 * Run a completion on this thread, or on a new one if it is nested in many others. A
+	 * fallback that retries its method on another thread escapes the limit on nesting.
+	 * Its result would overflow the stack, and never reach the caller.
+	 */
+	private static void runOnShallowStack(Runnable completion) {
+		int depth = COMPLETIONS.orElse(0);
+		if (depth < MAX_COMPLETIONS_PER_STACK) {
+			ScopedValue.where(COMPLETIONS, depth + 1).run(completion);
+		}
+		else {
+			Thread.ofVirtual().name("redlock-fallback").start(completion);
 		}
 	}
 

@@ -33,6 +33,7 @@ import kotlinx.coroutines.flow.toList
 import kotlinx.coroutines.launch
 import kotlinx.coroutines.reactor.ReactorContext
 import kotlinx.coroutines.runBlocking
+import kotlinx.coroutines.withTimeout
 import org.assertj.core.api.Assertions.assertThat
 import org.assertj.core.api.Assertions.assertThatExceptionOfType
 import org.awaitility.Awaitility.await
@@ -88,6 +89,16 @@ class SuspendingTests {
 	fun callsASuspendingFallback() {
 		hold("orders:7").use {
 			assertThat(runBlocking { orders.withFallback("7") }).isEqualTo("LockBusyException for 7")
+		}
+	}
+
+	@Test
+	fun fallbackThatRetriesEndlesslyFails() {
+		suspend fun retry(): String = orders.retrying { retry() }
+		hold("orders").use {
+			assertThatExceptionOfType(IllegalStateException::class.java)
+				.isThrownBy { runBlocking { withTimeout(20_000) { retry() } } }
+				.withMessageContaining("is nested in 64 fallbacks")
 		}
 	}
 
@@ -158,6 +169,15 @@ open class Orders(private val redLock: RedLockClient) {
 	private suspend fun instead(id: String, failure: RedLockException): String {
 		delay(1)
 		return "${failure.javaClass.simpleName} for $id"
+	}
+
+	@RedLocked(name = "orders", fallback = "again")
+	open suspend fun retrying(retry: suspend () -> String): String = "ran"
+
+	@Suppress("unused")
+	private suspend fun again(retry: suspend () -> String): String {
+		delay(1)
+		return retry()
 	}
 
 	@RedLocked(name = "orders", key = ["#id"])
