@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -47,6 +48,11 @@ public final class ConsoleOverhead {
 
 	private static final int HELD = 5000;
 
+	/**
+	 * The held locks are renewed once in each slice, so that all slices share that cost.
+	 */
+	private static final Duration LEASE = Duration.ofSeconds(3 * ObservationOverhead.SLICE_SECONDS);
+
 	private ConsoleOverhead() {
 	}
 
@@ -67,17 +73,14 @@ public final class ConsoleOverhead {
 			RedLockClient redLock = context.getBean(RedLockClient.class);
 			List<Lease> held = new ArrayList<>();
 			for (int i = 0; i < HELD; i++) {
-				held.add(redLock.lock("held:" + i).lease(Duration.ofSeconds(30)).acquire());
+				held.add(redLock.lock("held:" + i).lease(LEASE).acquire());
 			}
 			URI state = URI.create("http://localhost:" + context.getEnvironment().getProperty("local.server.port")
 					+ "/actuator/redlockconsole/state");
 			ObservationOverhead.slice(redLock);
 			for (int i = 0; i < seconds / ObservationOverhead.SLICE_SECONDS; i++) {
 				closed.add(ObservationOverhead.slice(redLock));
-				ScheduledExecutorService page = Executors.newSingleThreadScheduledExecutor();
-				page.scheduleAtFixedRate(() -> ask(state), 0, 2, TimeUnit.SECONDS);
-				open.add(ObservationOverhead.slice(redLock));
-				page.shutdownNow();
+				open.add(sliceWithOpenConsole(redLock, state));
 			}
 			held.forEach(Lease::closeAsync);
 		}
@@ -85,6 +88,17 @@ public final class ConsoleOverhead {
 		double with = Median.of(open);
 		System.out.printf("%d s each, alternating: %.1f us a call, with an open console %.1f us; added: %.1f %%%n",
 				seconds, without, with, 100 * (with / without - 1));
+	}
+
+	private static double sliceWithOpenConsole(RedLockClient redLock, URI state) throws InterruptedException {
+		try (ScheduledExecutorService page = Executors.newSingleThreadScheduledExecutor()) {
+			Future<?> polling = page.scheduleAtFixedRate(() -> ask(state), 0, 2, TimeUnit.SECONDS);
+			double micros = ObservationOverhead.slice(redLock);
+			if (polling.isDone()) {
+				throw new IllegalStateException("The console has failed", polling.exceptionNow());
+			}
+			return micros;
+		}
 	}
 
 	private static void ask(URI state) {
