@@ -52,17 +52,19 @@ class StartUpTests {
 		List<Duration> redisson = new ArrayList<>();
 		List<Duration> with = new ArrayList<>();
 		for (int i = 0; i < PAIRS; i++) {
-			without.add(start(classPath("class-path"), "no locks"));
-			local.add(start(all, "locks", "--redlock.mode=local"));
-			netty.add(start(all, "no locks", "--redlock.enabled=false", "--netty.addresses=" + masters.nodes()));
-			redisson.add(start(all, "no locks", "--redlock.enabled=false", "--redisson.addresses=" + masters.nodes()));
-			with.add(start(all, "locks", "--redlock.nodes=" + masters.nodes()));
+			// the speed of a machine varies, so each start is compared within its round
+			Duration base = start(classPath("class-path"), "no locks");
+			without.add(base);
+			local.add(start(all, "locks", "--redlock.mode=local").minus(base));
+			netty.add(start(all, "no locks", "--redlock.enabled=false", "--netty.addresses=" + masters.nodes())
+				.minus(base));
+			redisson.add(start(all, "no locks", "--redlock.enabled=false", "--redisson.addresses=" + masters.nodes())
+				.minus(base));
+			with.add(start(all, "locks", "--redlock.nodes=" + masters.nodes()).minus(base));
 		}
-		Duration base = median(without);
 		System.out.printf(
-				"medians of %d starts: %d ms; more with the starter: %d ms, without connections: %d ms, with Redisson alone: %d ms, with Netty alone: %d ms%n",
-				PAIRS, base.toMillis(), median(with).minus(base).toMillis(), median(local).minus(base).toMillis(),
-				median(redisson).minus(base).toMillis(), median(netty).minus(base).toMillis());
+				"medians and quartiles of %d starts: %s; more with the starter: %s, without connections: %s, with Redisson alone: %s, with Netty alone: %s%n",
+				PAIRS, describe(without), describe(with), describe(local), describe(redisson), describe(netty));
 	}
 
 	private static String classPath(String file) throws IOException {
@@ -101,8 +103,10 @@ class StartUpTests {
 		}
 	}
 
-	private static Duration median(List<Duration> times) {
-		return times.stream().sorted().toList().get(times.size() / 2);
+	private static String describe(List<Duration> times) {
+		List<Long> millis = times.stream().map(Duration::toMillis).sorted().toList();
+		int size = millis.size();
+		return "%d ms (%d to %d)".formatted(millis.get(size / 2), millis.get(size / 4), millis.get(3 * size / 4));
 	}
 
 }
