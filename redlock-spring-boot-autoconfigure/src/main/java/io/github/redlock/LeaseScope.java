@@ -54,6 +54,9 @@ public final class LeaseScope implements AutoCloseable {
 	/** The scope to restore, which belongs to this thread, unlike {@code outer}. */
 	private final @Nullable LeaseScope previous;
 
+	/** Work outside all locks does not inherit what its thread had bound before. */
+	private final List<Lease> foreignBindings;
+
 	private LeaseScope(List<Lease> leases, @Nullable LeaseScope outer, boolean asynchronous, @Nullable Future<?> task,
 			@Nullable LeaseScope previous) {
 		this.leases = leases;
@@ -61,6 +64,7 @@ public final class LeaseScope implements AutoCloseable {
 		this.asynchronous = asynchronous;
 		this.task = task;
 		this.previous = previous;
+		this.foreignBindings = (leases.isEmpty() && outer == null) ? boundLeases() : List.of();
 	}
 
 	private static LeaseScope enter(List<Lease> leases, @Nullable LeaseScope outer, boolean asynchronous,
@@ -173,9 +177,10 @@ public final class LeaseScope implements AutoCloseable {
 	 */
 	public static @Nullable LeaseScope current() {
 		LeaseScope scope = current.get();
-		// see resume(null)
-		boolean hasLeftAll = (scope != null && scope.leases.isEmpty() && scope.outer == null);
-		List<Lease> leases = hasLeftAll ? List.of() : boundLeases();
+		List<Lease> leases = boundLeases();
+		if (scope != null && !scope.foreignBindings.isEmpty()) {
+			leases = leases.stream().filter(Predicate.not(scope.foreignBindings::contains)).toList();
+		}
 		return leases.isEmpty() ? scope : new LeaseScope(leases, scope, false, null, null);
 	}
 

@@ -51,12 +51,6 @@ import org.springframework.core.ReactiveAdapter;
  */
 final class ReactiveExecution implements Execution {
 
-	/** Each signal passes through all nested fallbacks on one stack. */
-	private static final int MAX_NESTED_FALLBACKS = 64;
-
-	/** The key of the Reactor context for the number of surrounding fallbacks. */
-	private static final String FALLBACK_DEPTH = ReactiveExecution.class.getName() + ".fallbackDepth";
-
 	private final @Nullable ReactiveAdapter adapter;
 
 	private final boolean single;
@@ -79,20 +73,11 @@ final class ReactiveExecution implements Execution {
 
 	@Override
 	public Object run(LockedCall call) {
-		Flux<Object> locked = Flux.deferContextual((context) -> (fallbackDepth(context) < MAX_NESTED_FALLBACKS)
-				? locked(call, new GuardedInvocation(call), callerScope(context)) : Flux.error(nestedTooDeeply(call)));
+		Flux<Object> locked = Flux
+			.deferContextual((context) -> locked(call, new GuardedInvocation(call), callerScope(context)));
 		// a single element is emitted at the end, when the lease is closed
 		Publisher<Object> result = this.single ? locked.singleOrEmpty() : locked;
 		return (this.adapter != null) ? this.adapter.fromPublisher(result) : result;
-	}
-
-	private static int fallbackDepth(ContextView context) {
-		return context.hasKey(FALLBACK_DEPTH) ? context.<Integer>get(FALLBACK_DEPTH) : 0;
-	}
-
-	private static IllegalStateException nestedTooDeeply(LockedCall call) {
-		return new IllegalStateException("The call of " + call.method() + " is nested in " + MAX_NESTED_FALLBACKS
-				+ " fallbacks, which is the limit; retry in the caller instead");
 	}
 
 	private Flux<Object> locked(LockedCall call, GuardedInvocation invocation, @Nullable LeaseScope callerScope) {
@@ -160,10 +145,8 @@ final class ReactiveExecution implements Execution {
 			Object result = call.handle(refusal);
 			Flux<Object> work = (result != null) ? publisher(call, result) : Flux.empty();
 			// a caller without a context may release its leases before the fallback ends
-			return work
-				.contextWrite((context) -> (callerScope == null || context.hasKey(LeaseScope.class)) ? context
-						: context.put(LeaseScope.class, scope))
-				.contextWrite((context) -> context.put(FALLBACK_DEPTH, fallbackDepth(context) + 1));
+			return work.contextWrite((context) -> (callerScope == null || context.hasKey(LeaseScope.class)) ? context
+					: context.put(LeaseScope.class, scope));
 		}
 		catch (Exception ex) {
 			return Flux.error(ex);

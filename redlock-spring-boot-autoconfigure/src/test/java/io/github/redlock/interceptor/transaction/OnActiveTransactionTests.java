@@ -45,6 +45,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -121,6 +123,29 @@ class OnActiveTransactionTests {
 			context.getBean(Tree.class).write(2);
 			assertThat(rows(context)).containsExactly("0", "1", "2");
 		});
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "future fallback", "reactive fallback", "subscriber" })
+	void asynchronousCodeWithoutALockKeepsOneUntilItsTransactionCompletes(String place) {
+		this.contexts.withPropertyValues("redlock.transaction.on-active=after-completion")
+			.withBean(Jobs.class)
+			.run((context) -> {
+				Jobs jobs = context.getBean(Jobs.class);
+				Runnable booking = () -> inTransaction(context, () -> {
+					context.getBean(Accounts.class).write("a", "1");
+					assertThat(isLocked("a")).isTrue();
+				});
+				try (Lease _ = context.getBean(RedLockClient.class).lock("busy").acquire()) {
+					CompletableFuture<?> result = switch (place) {
+						case "future fallback" -> jobs.future(booking);
+						case "reactive fallback" -> jobs.mono(booking).toFuture();
+						default -> jobs.elements().doOnNext((element) -> booking.run()).then().toFuture();
+					};
+					assertThat(result).succeedsWithin(Duration.ofSeconds(20));
+				}
+				assertThat(rows(context)).containsExactly("1");
+			});
 	}
 
 	@Test
@@ -494,6 +519,34 @@ class OnActiveTransactionTests {
 		@Override
 		public void released(Lease lease) {
 			this.released.incrementAndGet();
+		}
+
+	}
+
+	static class Jobs {
+
+		@RedLocked(name = "busy", waitFor = "0s", fallback = "runAsFuture")
+		CompletableFuture<?> future(Runnable fallback) {
+			return CompletableFuture.failedFuture(new AssertionError("the lock is busy"));
+		}
+
+		CompletableFuture<?> runAsFuture(Runnable fallback) {
+			return CompletableFuture.runAsync(fallback, Runnable::run);
+		}
+
+		@RedLocked(name = "busy", waitFor = "0s", fallback = "runAsMono")
+		Mono<String> mono(Runnable fallback) {
+			return Mono.error(new AssertionError("the lock is busy"));
+		}
+
+		Mono<String> runAsMono(Runnable fallback) {
+			fallback.run();
+			return Mono.empty();
+		}
+
+		@RedLocked
+		Flux<String> elements() {
+			return Flux.just("element");
 		}
 
 	}
