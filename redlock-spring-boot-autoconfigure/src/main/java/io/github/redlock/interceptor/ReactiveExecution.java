@@ -73,8 +73,11 @@ final class ReactiveExecution implements Execution {
 
 	@Override
 	public Object run(LockedCall call) {
-		Flux<Object> locked = Flux
-			.deferContextual((context) -> locked(call, new GuardedInvocation(call), callerScope(context)));
+		Flux<Object> locked = Flux.deferContextual((context) -> {
+			context.<RunningFallback>getOrEmpty(RunningFallback.class)
+				.ifPresent((outer) -> outer.requireRoomFor(call.method()));
+			return locked(call, new GuardedInvocation(call), callerScope(context));
+		});
 		// a single element is emitted at the end, when the lease is closed
 		Publisher<Object> result = this.single ? locked.singleOrEmpty() : locked;
 		return (this.adapter != null) ? this.adapter.fromPublisher(result) : result;
@@ -90,9 +93,10 @@ final class ReactiveExecution implements Execution {
 					(hold) -> Mono.empty(), Hold::fail, Hold::cancel)
 			// usingWhen would only cancel synchronous work once that has ended
 			.doOnCancel(cancellation::dispose)
-			.onErrorResume(RedLockException.class, (refusal) -> (!invocation.isStarted() && call.handles(refusal))
-					? separate(Flux.defer(() -> fallback(call, refusal, callerScope)), callerScope, cancellation)
-					: Flux.error(refusal));
+			.onErrorResume(RedLockException.class,
+					(refusal) -> (!invocation.isStarted() && call.handles(refusal))
+							? separate(countedFallback(call, refusal, callerScope), callerScope, cancellation)
+							: Flux.error(refusal));
 	}
 
 	/**
@@ -137,6 +141,14 @@ final class ReactiveExecution implements Execution {
 		catch (Exception ex) {
 			return Flux.error(ex);
 		}
+	}
+
+	private Flux<Object> countedFallback(LockedCall call, RedLockException refusal, @Nullable LeaseScope callerScope) {
+		return Flux.deferContextual((context) -> {
+			RunningFallback running = new RunningFallback(context.getOrDefault(RunningFallback.class, null));
+			return fallback(call, refusal, callerScope).contextWrite(Context.of(RunningFallback.class, running))
+				.doFinally((signal) -> running.end());
+		});
 	}
 
 	// the leases of the caller also cover the fallback

@@ -134,7 +134,8 @@ final class StageExecution implements Execution {
 		Futures.onComplete(outcome, (result, failure) -> Futures.complete(locked, result, failure));
 		Futures.onComplete(locked, (result, failure) -> {
 			if (failure instanceof RedLockException refusal && !invocation.isStarted() && call.handles(refusal)) {
-				// the caller's leases cover the fallback, which counts as a nested task
+				// the caller's leases cover the fallback, and callAsync limits its
+				// nesting
 				try (LeaseScope _ = LeaseScope.openAsync(List.of(), callerScope, outcome)) {
 					completeWithFallback(call, refusal, outcome);
 				}

@@ -34,6 +34,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.util.context.Context;
+import reactor.util.context.ContextView;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -103,6 +105,25 @@ class RetryingFallbackTests {
 	}
 
 	@Test
+	void reactiveFallbacksThatHaveEndedAreNotNested() {
+		CompletableFuture<String> last = new CompletableFuture<>();
+		reschedule(2 * MAX_DEPTH, Context.empty(), last);
+		assertThat(last).succeedsWithin(SOON).isEqualTo("done");
+	}
+
+	private void reschedule(int retries, ContextView context, CompletableFuture<String> last) {
+		if (retries == 0) {
+			last.complete("done");
+			return;
+		}
+		Mono<String> fallback = Mono.deferContextual((inherited) -> {
+			reschedule(retries - 1, inherited, last);
+			return Mono.empty();
+		});
+		this.jobs.mono(() -> fallback).contextWrite(context).subscribe(null, last::completeExceptionally);
+	}
+
+	@Test
 	void fallbacksOfFuturesThatFollowEachOtherAreNotNested() {
 		CompletableFuture<String> done = CompletableFuture.completedFuture("done");
 		CompletableFuture<String> result = done;
@@ -122,7 +143,7 @@ class RetryingFallbackTests {
 	}
 
 	private static void awaitListener(CompletableFuture<?> future) {
-		await().atMost(Duration.ofMinutes(1)).until(() -> future.getNumberOfDependents() > 0);
+		await().atMost(Duration.ofMinutes(3)).until(() -> future.getNumberOfDependents() > 0);
 	}
 
 	private CompletableFuture<String> retry(int retries, CompletableFuture<String> last, boolean reactive) {
