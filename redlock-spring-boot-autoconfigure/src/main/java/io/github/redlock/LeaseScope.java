@@ -98,7 +98,7 @@ public final class LeaseScope implements AutoCloseable {
 	 * Open a scope on the current thread for an asynchronous task. Its caller may release
 	 * the surrounding leases before the task ends.
 	 * @param leases the lease that is current until the scope is closed, followed by the
-	 * leases of the caller on which the task depends as well; empty for a fallback
+	 * leases of the caller on which the task depends as well; may be empty
 	 * @param outer the scope of the caller, open or closed, or {@code null} if there is
 	 * none
 	 * @param task a future that completes when the task ends

@@ -134,8 +134,7 @@ final class StageExecution implements Execution {
 		Futures.onComplete(outcome, (result, failure) -> Futures.complete(locked, result, failure));
 		Futures.onComplete(locked, (result, failure) -> {
 			if (failure instanceof RedLockException refusal && !invocation.isStarted() && call.handles(refusal)) {
-				// the caller's leases cover the fallback, and callAsync limits its
-				// nesting
+				// the caller's leases cover the fallback; callAsync limits nesting
 				try (LeaseScope _ = LeaseScope.openAsync(List.of(), callerScope, outcome)) {
 					completeWithFallback(call, refusal, outcome);
 				}

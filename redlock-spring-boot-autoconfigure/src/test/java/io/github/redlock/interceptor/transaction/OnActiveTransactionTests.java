@@ -47,6 +47,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -140,11 +141,35 @@ class OnActiveTransactionTests {
 					CompletableFuture<?> result = switch (place) {
 						case "future fallback" -> jobs.future(booking);
 						case "reactive fallback" -> jobs.mono(booking).toFuture();
-						default -> jobs.elements().doOnNext((element) -> booking.run()).then().toFuture();
+						default ->
+							jobs.emit(Flux.just("element")).doOnNext((element) -> booking.run()).then().toFuture();
 					};
 					assertThat(result).succeedsWithin(Duration.ofSeconds(20));
 				}
 				assertThat(rows(context)).containsExactly("1");
+			});
+	}
+
+	@Test
+	void lockOfATransactionDoesNotCoverASubscriberThatItTriggers() {
+		this.contexts.withPropertyValues("redlock.transaction.on-active=after-completion")
+			.withBean(Jobs.class)
+			.run((context) -> {
+				LockSpec account = context.getBean(RedLockClient.class).lock("accounts:a").waitFor(Duration.ZERO);
+				Sinks.Many<String> events = Sinks.many().multicast().directBestEffort();
+				CompletableFuture<String> result = context.getBean(Jobs.class)
+					.emit(events.asFlux())
+					.map((event) -> account.call(() -> event))
+					.next()
+					.toFuture();
+				await().until(() -> events.currentSubscriberCount() > 0);
+				inTransaction(context, () -> {
+					context.getBean(Accounts.class).write("a", "1");
+					await().pollInSameThread().until(() -> events.tryEmitNext("written").isSuccess());
+				});
+				assertThat(result).failsWithin(Duration.ofSeconds(20))
+					.withThrowableThat()
+					.withCauseInstanceOf(LockBusyException.class);
 			});
 	}
 
@@ -545,8 +570,8 @@ class OnActiveTransactionTests {
 		}
 
 		@RedLocked
-		Flux<String> elements() {
-			return Flux.just("element");
+		Flux<String> emit(Flux<String> elements) {
+			return elements;
 		}
 
 	}
