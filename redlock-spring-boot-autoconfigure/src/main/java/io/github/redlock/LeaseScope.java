@@ -54,24 +54,33 @@ public final class LeaseScope implements AutoCloseable {
 	/** The scope to restore, which belongs to this thread, unlike {@code outer}. */
 	private final @Nullable LeaseScope previous;
 
-	/** Work outside all locks does not inherit what its thread had bound before. */
-	private final List<Lease> foreignBindings;
+	/**
+	 * What the thread had bound when it switched to this call chain. If these leases
+	 * belong to the same chain, {@code outer} contains them.
+	 */
+	private final List<Lease> hiddenBindings;
 
 	private LeaseScope(List<Lease> leases, @Nullable LeaseScope outer, boolean asynchronous, @Nullable Future<?> task,
-			@Nullable LeaseScope previous) {
+			@Nullable LeaseScope previous, List<Lease> hiddenBindings) {
 		this.leases = leases;
 		this.outer = outer;
 		this.asynchronous = asynchronous;
 		this.task = task;
 		this.previous = previous;
-		this.foreignBindings = (leases.isEmpty() && outer == null) ? boundLeases() : List.of();
+		this.hiddenBindings = hiddenBindings;
 	}
 
-	private static LeaseScope enter(List<Lease> leases, @Nullable LeaseScope outer, boolean asynchronous,
+	/**
+	 * Continue a call chain on this thread, which may be in the middle of another one.
+	 */
+	private static LeaseScope switchTo(List<Lease> leases, @Nullable LeaseScope outer, boolean asynchronous,
 			@Nullable Future<?> task) {
-		LeaseScope scope = new LeaseScope(leases, outer, asynchronous, task, current.get());
-		current.set(scope);
-		return scope;
+		return new LeaseScope(leases, outer, asynchronous, task, current.get(), boundLeases()).makeCurrent();
+	}
+
+	private LeaseScope makeCurrent() {
+		current.set(this);
+		return this;
 	}
 
 	/**
@@ -91,7 +100,9 @@ public final class LeaseScope implements AutoCloseable {
 	 * @return the scope, to be closed by the same thread
 	 */
 	public static LeaseScope open(List<? extends Lease> leases) {
-		return enter(List.copyOf(leases), current.get(), false, null);
+		LeaseScope outer = current.get();
+		List<Lease> hidden = (outer != null) ? outer.hiddenBindings : List.of();
+		return new LeaseScope(List.copyOf(leases), outer, false, null, outer, hidden).makeCurrent();
 	}
 
 	/**
@@ -105,7 +116,7 @@ public final class LeaseScope implements AutoCloseable {
 	 * @return the scope, to be closed by the same thread
 	 */
 	public static LeaseScope openAsync(List<? extends Lease> leases, @Nullable LeaseScope outer, Future<?> task) {
-		return enter(List.copyOf(leases), withoutEnded(outer), true, task);
+		return switchTo(List.copyOf(leases), withoutEnded(outer), true, task);
 	}
 
 	/**
@@ -117,7 +128,7 @@ public final class LeaseScope implements AutoCloseable {
 	 * @return the scope, to be closed by the same thread
 	 */
 	public static LeaseScope openAsync(@Nullable LeaseScope outer) {
-		return enter(List.of(), withoutEnded(outer), true, null);
+		return switchTo(List.of(), withoutEnded(outer), true, null);
 	}
 
 	// tasks that start each other would otherwise keep all former leases
@@ -128,7 +139,7 @@ public final class LeaseScope implements AutoCloseable {
 		LeaseScope outer = withoutEnded(scope.outer);
 		List<Lease> leases = scope.leases.stream().filter(Lease::isValid).toList();
 		boolean ended = (scope.task != null) ? scope.task.isDone() : leases.isEmpty();
-		return ended ? outer : new LeaseScope(leases, outer, scope.asynchronous, scope.task, null);
+		return ended ? outer : new LeaseScope(leases, outer, scope.asynchronous, scope.task, null, List.of());
 	}
 
 	/**
@@ -137,14 +148,16 @@ public final class LeaseScope implements AutoCloseable {
 	 * @return the resumed scope, to be closed by the same thread
 	 */
 	public static LeaseScope resume(@Nullable LeaseScope scope) {
-		return (scope != null) ? enter(scope.leases, scope.outer, scope.asynchronous, scope.task)
-				: enter(List.of(), null, false, null);
+		return (scope != null) ? switchTo(scope.leases, scope.outer, scope.asynchronous, scope.task)
+				: switchTo(List.of(), null, false, null);
 	}
 
 	/**
 	 * Bind a lease to the current thread, for instance until its transaction has
-	 * completed. It covers its keys in all scopes of the thread, but does not become the
-	 * {@linkplain Lease#current() current} lease.
+	 * completed. It covers its keys for the call chain on that thread, even after the
+	 * current scope is closed, but does not become the {@linkplain Lease#current()
+	 * current} lease. It does not cover other call chains that are resumed on the thread
+	 * later.
 	 * @param lease the lease
 	 * @return an action that removes the binding, on any thread
 	 */
@@ -162,7 +175,8 @@ public final class LeaseScope implements AutoCloseable {
 
 	/**
 	 * Return the leases that are bound to the current thread, such as those that have
-	 * outlived their method until its transaction ends.
+	 * outlived their method until its transaction ends. Some may belong to another call
+	 * chain.
 	 * @return the leases, the oldest first
 	 */
 	public static List<Lease> boundLeases() {
@@ -171,17 +185,17 @@ public final class LeaseScope implements AutoCloseable {
 	}
 
 	/**
-	 * Return the innermost scope of the current thread, with the leases that are bound to
-	 * it.
+	 * Return the innermost scope of the current thread, with the leases that its call
+	 * chain has bound to the thread.
 	 * @return the scope, or {@code null} if there is neither
 	 */
 	public static @Nullable LeaseScope current() {
 		LeaseScope scope = current.get();
 		List<Lease> leases = boundLeases();
-		if (scope != null && !scope.foreignBindings.isEmpty()) {
-			leases = leases.stream().filter(Predicate.not(scope.foreignBindings::contains)).toList();
+		if (scope != null && !scope.hiddenBindings.isEmpty()) {
+			leases = leases.stream().filter(Predicate.not(scope.hiddenBindings::contains)).toList();
 		}
-		return leases.isEmpty() ? scope : new LeaseScope(leases, scope, false, null, null);
+		return leases.isEmpty() ? scope : new LeaseScope(leases, scope, false, null, null, List.of());
 	}
 
 	/**

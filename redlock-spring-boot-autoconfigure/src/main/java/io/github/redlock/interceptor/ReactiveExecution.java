@@ -312,6 +312,7 @@ final class ReactiveExecution implements Execution {
 		/** Completes after the release, and fails if the lock was lost. */
 		private final CompletableFuture<@Nullable Void> released = new CompletableFuture<>();
 
+		/** The context of the work, or {@code null} until the lock is acquired. */
 		private volatile @Nullable Context context;
 
 		/**
@@ -344,6 +345,7 @@ final class ReactiveExecution implements Execution {
 				}
 				else {
 					this.released.completeExceptionally(failure);
+					// once the work has begun, complete() reports the failure
 					if (this.context == null) {
 						sink.error(failure);
 					}

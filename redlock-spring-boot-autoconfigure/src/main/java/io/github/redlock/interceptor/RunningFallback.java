@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A subscription to the publisher of a fallback, with those that surround it. Its Reactor
  * context contains it, so that locked methods can limit the nesting. Thread-safe.
+ * <p>
+ * Fallbacks of futures are counted in their {@link io.github.redlock.LeaseScope} instead.
+ * A publisher cannot do that: a new scope in its context would stop the commit guard from
+ * requiring the leases of the caller.
  */
 final class RunningFallback {
 

@@ -18,7 +18,6 @@ package io.github.redlock.interceptor.transaction;
 
 import java.lang.reflect.Method;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -74,10 +73,7 @@ public final class TransactionAwareMethodExecutor implements LockedMethodExecuto
 	@Override
 	public @Nullable Object execute(Method method, Class<?> targetClass, List<String> keys, LockSpec lock,
 			Callable<@Nullable Object> task) throws Exception {
-		List<Lease> held = LeaseScope.boundLeases()
-			.stream()
-			.filter((lease) -> !Collections.disjoint(lease.keys(), keys))
-			.toList();
+		List<Lease> held = keptForTransaction(keys);
 		held.forEach(TransactionAwareMethodExecutor::requireValid);
 		List<String> missingKeys = missingKeys(keys);
 		if (!missingKeys.isEmpty() && !held.isEmpty()) {
@@ -96,6 +92,12 @@ public final class TransactionAwareMethodExecutor implements LockedMethodExecuto
 			}
 		}
 		return lock.call(task);
+	}
+
+	// a lease that another call chain has bound to this thread does not count
+	private static List<Lease> keptForTransaction(List<String> keys) {
+		List<Lease> bound = LeaseScope.boundLeases();
+		return bound.isEmpty() ? bound : LeaseScope.openLeases(keys).stream().filter(bound::contains).toList();
 	}
 
 	/**

@@ -150,27 +150,52 @@ class OnActiveTransactionTests {
 			});
 	}
 
-	@Test
-	void lockOfATransactionDoesNotCoverASubscriberThatItTriggers() {
+	@ParameterizedTest
+	@ValueSource(strings = { "task", "task under another lock", "method", "task of a caller with another lock" })
+	void lockOfATransactionDoesNotCoverASubscriberThatItTriggers(String work) {
 		this.contexts.withPropertyValues("redlock.transaction.on-active=after-completion")
 			.withBean(Jobs.class)
 			.run((context) -> {
-				LockSpec account = context.getBean(RedLockClient.class).lock("accounts:a").waitFor(Duration.ZERO);
+				RedLockClient client = context.getBean(RedLockClient.class);
+				Accounts accounts = context.getBean(Accounts.class);
+				Jobs jobs = context.getBean(Jobs.class);
+				LockSpec account = client.lock("accounts:a").waitFor(Duration.ZERO);
 				Sinks.Many<String> events = Sinks.many().multicast().directBestEffort();
-				CompletableFuture<String> result = context.getBean(Jobs.class)
-					.emit(events.asFlux())
-					.map((event) -> account.call(() -> event))
-					.next()
-					.toFuture();
+				Mono<String> subscriber = jobs.emit(events.asFlux()).map((event) -> switch (work) {
+					case "task under another lock" -> client.lock("another").call(() -> account.call(() -> event));
+					case "method" -> accounts.atOnce("a");
+					default -> account.call(() -> event);
+				}).next();
+				CompletableFuture<String> result = work.contains("caller")
+						? client.lock("another").callAsync((lease) -> subscriber.toFuture()) : subscriber.toFuture();
 				await().until(() -> events.currentSubscriberCount() > 0);
 				inTransaction(context, () -> {
-					context.getBean(Accounts.class).write("a", "1");
+					accounts.write("a", "1");
 					await().pollInSameThread().until(() -> events.tryEmitNext("written").isSuccess());
 				});
 				assertThat(result).failsWithin(Duration.ofSeconds(20))
 					.withThrowableThat()
 					.withCauseInstanceOf(LockBusyException.class);
+				assertThat(rows(context)).containsExactly("1");
 			});
+	}
+
+	@Test
+	void lockOfATransactionCoversASubscriberThatItSubscribes() {
+		this.contexts.withPropertyValues("redlock.transaction.on-active=after-completion")
+			.withBean(Jobs.class)
+			.run((context) -> inTransaction(context, () -> {
+				Accounts accounts = context.getBean(Accounts.class);
+				Sinks.Many<String> events = Sinks.many().multicast().directBestEffort();
+				long token = accounts.token("a");
+				CompletableFuture<Long> result = context.getBean(Jobs.class)
+					.emit(events.asFlux())
+					.map(accounts::token)
+					.next()
+					.toFuture();
+				await().pollInSameThread().until(() -> events.tryEmitNext("a").isSuccess());
+				assertThat(result).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(token);
+			}));
 	}
 
 	@Test
@@ -627,6 +652,11 @@ class OnActiveTransactionTests {
 		@Transactional(propagation = Propagation.REQUIRES_NEW)
 		void separate(String account, String text) {
 			this.rows.write(text);
+		}
+
+		@RedLocked(name = "accounts", key = "#account", waitFor = "0s")
+		String atOnce(String account) {
+			return account;
 		}
 
 		@RedLocked(name = "accounts", key = "#account")
