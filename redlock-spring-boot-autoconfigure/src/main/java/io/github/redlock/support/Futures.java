@@ -102,12 +102,13 @@ public final class Futures {
 	}
 
 	/**
-	 * Return a future whose callbacks run on an executor.
+	 * Return a future whose callbacks run on an executor. If that fails, they run on the
+	 * completing thread, and the outcome stays the same.
 	 */
 	public static <T extends @Nullable Object> CompletableFuture<T> continuedOn(CompletableFuture<T> future,
 			Executor executor) {
 		return future.whenCompleteAsync((value, failure) -> {
-		}, executor);
+		}, (task) -> executeOrRun(executor, task));
 	}
 
 	/**

@@ -251,6 +251,26 @@ class QueueTests implements InvocationHandler, Clocks {
 	}
 
 	@Test
+	void reportsThatALockWasReleasedOrBrokenEvenWithoutAThread() {
+		this.granting = true;
+		AtomicBoolean refusing = new AtomicBoolean();
+		QuorumLocks locks = locks((task) -> {
+			if (refusing.get()) {
+				throw new RejectedExecutionException("no thread");
+			}
+			task.run();
+		});
+		Lease lease = acquire(locks).join();
+		refusing.set(true);
+		this.released = new CompletableFuture<>();
+		CompletableFuture<Void> closed = lease.closeAsync();
+		assertThat(closed).isNotDone();
+		this.released.complete(true);
+		assertThat(closed).isCompleted();
+		assertThat(locks.breakLock("a")).isCompleted();
+	}
+
+	@Test
 	void reportsALossEvenWithoutAThread() {
 		this.granting = true;
 		AtomicBoolean refusing = new AtomicBoolean();
