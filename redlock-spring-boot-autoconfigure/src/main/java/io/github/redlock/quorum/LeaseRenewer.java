@@ -111,7 +111,7 @@ final class LeaseRenewer {
 		if (this.stopped || !validity.isPositive()) {
 			return CompletableFuture.completedFuture(false);
 		}
-		this.round.markRenewed();
+		this.round.markRenewed(request.lease());
 		Renewal renewal = extend(request);
 		this.lastRenewal = renewal;
 		QuorumCall call = renewal.call();

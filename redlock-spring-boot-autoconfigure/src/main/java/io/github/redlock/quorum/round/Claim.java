@@ -28,11 +28,9 @@ import io.github.redlock.quorum.master.AcquireReply.Unknown;
 import io.github.redlock.quorum.master.AcquireReply.Unreplicated;
 import io.github.redlock.quorum.master.Answer;
 import io.github.redlock.quorum.master.LockNode;
-import io.github.redlock.quorum.master.LockRequest;
 import io.github.redlock.quorum.master.Master;
 import io.github.redlock.quorum.master.MasterStatus.Condition;
 import io.github.redlock.quorum.master.PendingRequest;
-import io.github.redlock.quorum.time.Durations;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,8 +42,6 @@ final class Claim {
 	private final Round round;
 
 	private final Master master;
-
-	private final Duration maxLease;
 
 	/** The first request, until it has a final reply. */
 	private @Nullable PendingRequest firstRequest;
@@ -61,10 +57,9 @@ final class Claim {
 	/** Whether the master did not hold the lock when it was released. */
 	private boolean absentAtRelease;
 
-	Claim(Round round, Master master, Duration maxLease) {
+	Claim(Round round, Master master) {
 		this.round = round;
 		this.master = master;
-		this.maxLease = maxLease;
 	}
 
 	void acquire(long proposal) {
@@ -184,8 +179,7 @@ final class Claim {
 	}
 
 	private void releaseLater() {
-		LockRequest request = this.round.request();
-		this.master.releaseLater(request.withLease(Durations.max(request.lease(), this.maxLease)));
+		this.master.releaseLater(this.round.request().withLease(this.round.longestLease()));
 	}
 
 	private @Nullable AcquireReply reply() {

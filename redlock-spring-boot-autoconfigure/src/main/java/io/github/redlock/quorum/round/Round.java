@@ -85,6 +85,9 @@ public final class Round {
 
 	private boolean renewed;
 
+	/** No master keeps the lock for longer, after any request so far. */
+	private Duration longestLease;
+
 	/**
 	 * Create a round.
 	 * @param start when the lease begins, read before the proposal was chosen
@@ -102,7 +105,8 @@ public final class Round {
 		this.splitTimeout = splitTimeout;
 		this.lateTimeout = lateTimeout;
 		this.replies = new Replies(quorum);
-		quorum.masters().forEach((master) -> this.claims.add(new Claim(this, master, quorum.settings().maxLease())));
+		this.longestLease = Durations.max(request.lease(), quorum.settings().maxLease());
+		quorum.masters().forEach((master) -> this.claims.add(new Claim(this, master)));
 	}
 
 	/**
@@ -307,14 +311,20 @@ public final class Round {
 	 * @return a future of the reply, which never fails
 	 */
 	public CompletableFuture<AcquireReply> repair(Master master, Duration lease) {
+		this.longestLease = Durations.max(this.longestLease, lease);
 		return claim(master).repair(lease, this.lastToken);
 	}
 
 	/**
 	 * Record that the masters are asked to extend the lock, whether or not they confirm.
 	 */
-	public void markRenewed() {
+	public void markRenewed(Duration lease) {
 		this.renewed = true;
+		this.longestLease = Durations.max(this.longestLease, lease);
+	}
+
+	Duration longestLease() {
+		return this.longestLease;
 	}
 
 	boolean isRenewed() {

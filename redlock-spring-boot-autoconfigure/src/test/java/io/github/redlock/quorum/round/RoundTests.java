@@ -200,6 +200,30 @@ class RoundTests implements Clocks {
 		assertThat(releasesOfNextMaintenance(master)).isZero();
 	}
 
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void repeatsARejectedReleaseForTheLongestLeaseThatWasRequested(boolean byRenewal) {
+		Master master = this.quorum.masters().get(0);
+		Duration longest = Duration.ofDays(2);
+		Round round = round(this.quorum, REQUEST);
+		this.master.acquired.complete(new Granted(7));
+		assertThat(this.loop.submit(round::begin)).isCompletedWithValue(Verdict.WON);
+		if (byRenewal) {
+			round.markRenewed(longest);
+		}
+		else {
+			this.loop.execute(() -> round.repair(master, longest));
+		}
+		round.markRenewed(REQUEST.lease());
+		this.master.rejectedOwner = REQUEST.owner();
+		this.loop.execute(round::release);
+		for (int day = 0; day <= 3; day++) {
+			assertThat(releasesOfNextMaintenance(master)).isOne();
+			this.skipped = this.skipped.plusDays(1);
+		}
+		assertThat(releasesOfNextMaintenance(master)).isZero();
+	}
+
 	@Test
 	void doesNotResendAReleaseThatIsConfirmedLate() {
 		Master master = this.quorum.masters().get(0);
