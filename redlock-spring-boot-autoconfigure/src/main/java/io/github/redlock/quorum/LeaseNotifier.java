@@ -32,7 +32,6 @@ import io.github.redlock.RedLockListener;
 import io.github.redlock.quorum.time.CallbackExecutor;
 import io.github.redlock.support.Futures;
 import io.github.redlock.support.Loggers;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the held leases, and notifies the listeners. Callbacks for a lost lease run as
@@ -42,8 +41,8 @@ final class LeaseNotifier {
 
 	private static final Logger logger = Loggers.of(QuorumLocks.class);
 
-	/** Set while the current thread notifies listeners. */
-	private static final ThreadLocal<@Nullable Boolean> notifying = new ThreadLocal<>();
+	/** Bound while the current thread notifies listeners. */
+	private static final ScopedValue<Boolean> NOTIFYING = ScopedValue.newInstance();
 
 	/** Lock-free, unlike a hash set. */
 	private final Set<HeldLease> held = new ConcurrentSkipListSet<>(Comparator.comparingLong(HeldLease::id));
@@ -151,21 +150,17 @@ final class LeaseNotifier {
 	 */
 	static boolean newLocksHaveEvents() {
 		LeaseScope scope = LeaseScope.current();
-		return notifying.get() == null && (scope == null
+		return !NOTIFYING.isBound() && (scope == null
 				|| scope.find((lease) -> lease instanceof HeldLease held && !held.hasEvents()) == null);
 	}
 
 	private void notifyListeners(Consumer<RedLockListener> event) {
-		Boolean before = notifying.get();
-		notifying.set(true);
 		try {
-			this.listeners.forEach((listener) -> notifyListener(listener, event));
+			ScopedValue.where(NOTIFYING, true)
+				.run(() -> this.listeners.forEach((listener) -> notifyListener(listener, event)));
 		}
 		catch (Throwable ex) {
 			logger.log(Level.WARNING, "The RedLockListeners cannot be notified", ex);
-		}
-		finally {
-			notifying.set(before);
 		}
 	}
 

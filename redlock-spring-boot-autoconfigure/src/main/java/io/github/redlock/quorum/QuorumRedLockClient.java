@@ -26,6 +26,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
 import java.util.function.Function;
 
 import io.github.redlock.KeyRules;
@@ -153,11 +154,7 @@ public final class QuorumRedLockClient implements RedLockClient {
 
 		@Override
 		public void run(Runnable task) {
-			notNull(task, "task");
-			call(() -> {
-				task.run();
-				return null;
-			});
+			call(Executors.callable(notNull(task, "task")));
 		}
 
 		@Override

@@ -49,13 +49,6 @@ public sealed interface AcquireReply {
 	}
 
 	/**
-	 * Return how long the master keeps refusing, or {@code null} if that is unknown.
-	 */
-	default @Nullable Duration remaining() {
-		return null;
-	}
-
-	/**
 	 * Return whether the master has refused because of other callers. It may have this
 	 * process in its queue now.
 	 */

@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
@@ -51,8 +51,8 @@ final class RequestQueue<R> {
 	/** Limits how long a single message keeps the master busy. */
 	static final int MAX_KEYS_PER_MESSAGE = 64;
 
-	private final List<Set<R>> queues = Stream.of(Priority.values())
-		.<Set<R>>map((any) -> new LinkedHashSet<>())
+	private final List<SequencedSet<R>> queues = Stream.of(Priority.values())
+		.<SequencedSet<R>>map((any) -> new LinkedHashSet<>())
 		.toList();
 
 	private final ToIntFunction<R> keys;
@@ -65,7 +65,7 @@ final class RequestQueue<R> {
 		this.keys = keys;
 	}
 
-	Set<R> of(Priority priority) {
+	SequencedSet<R> of(Priority priority) {
 		return this.queues.get(priority.ordinal());
 	}
 
@@ -73,14 +73,9 @@ final class RequestQueue<R> {
 	 * Remove the first requests of each priority, as long as they meet a condition.
 	 */
 	void removeWhile(Predicate<R> condition, Consumer<R> removed) {
-		for (Set<R> queue : this.queues) {
-			for (Iterator<R> waiting = queue.iterator(); waiting.hasNext();) {
-				R request = waiting.next();
-				if (!condition.test(request)) {
-					break;
-				}
-				waiting.remove();
-				removed.accept(request);
+		for (SequencedSet<R> queue : this.queues) {
+			while (!queue.isEmpty() && condition.test(queue.getFirst())) {
+				removed.accept(queue.removeFirst());
 			}
 		}
 	}
@@ -101,9 +96,8 @@ final class RequestQueue<R> {
 	// returns for how many keys there is still room
 	private int move(Priority from, List<R> to, int room) {
 		int left = room;
-		for (Iterator<R> waiting = of(from).iterator(); left > 0 && waiting.hasNext();) {
-			R request = waiting.next();
-			waiting.remove();
+		while (left > 0 && !of(from).isEmpty()) {
+			R request = of(from).removeFirst();
 			to.add(request);
 			left -= this.keys.applyAsInt(request);
 		}
@@ -119,7 +113,7 @@ final class RequestQueue<R> {
 	}
 
 	boolean isEmpty() {
-		for (Set<R> queue : this.queues) {
+		for (SequencedSet<R> queue : this.queues) {
 			if (!queue.isEmpty()) {
 				return false;
 			}

@@ -20,7 +20,6 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -37,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <C> the type of the callers
  */
-public final class CallerQueues<C extends CallerQueues.Caller> {
+public final class CallerQueues<C extends Contender.Caller> {
 
 	/** How far {@link #ahead} follows a chain, since thousands of callers may ask. */
 	private static final int MAX_DEPTH = 32;
@@ -148,15 +147,6 @@ public final class CallerQueues<C extends CallerQueues.Caller> {
 			callers.next();
 		}
 		return callers.next();
-	}
-
-	/**
-	 * Waits for keys, or holds them.
-	 */
-	public interface Caller {
-
-		List<String> keys();
-
 	}
 
 }

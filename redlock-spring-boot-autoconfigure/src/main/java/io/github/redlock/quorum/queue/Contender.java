@@ -17,6 +17,7 @@
 package io.github.redlock.quorum.queue;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
@@ -348,7 +349,9 @@ public final class Contender {
 	 * The caller for which a contender acts. It stops its contender once it is done
 	 * waiting.
 	 */
-	public interface Caller extends CallerQueues.Caller {
+	public interface Caller {
+
+		List<String> keys();
 
 		/** Return when the wait began, by the monotonic clock. */
 		long startNanos();

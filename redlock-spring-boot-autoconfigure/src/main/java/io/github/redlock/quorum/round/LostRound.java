@@ -100,7 +100,8 @@ public record LostRound(Verdict verdict, LockRequest request, long startNanos, R
 	}
 
 	private static long reservedNanos(AcquireReply reply) {
-		return (reply instanceof Reserved && reply.remaining() != null) ? reply.remaining().toNanos() : 0;
+		return (reply instanceof Reserved reserved && reserved.remaining() != null) ? reserved.remaining().toNanos()
+				: 0;
 	}
 
 }

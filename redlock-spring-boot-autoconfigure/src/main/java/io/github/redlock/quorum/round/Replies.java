@@ -252,8 +252,12 @@ public final class Replies {
 	}
 
 	static Duration freeAfter(AcquireReply reply) {
-		Duration remaining = reply.isRefusal() ? reply.remaining() : null;
-		return (reply instanceof Granted) ? Duration.ZERO : Objects.requireNonNullElse(remaining, NEVER);
+		return switch (reply) {
+			case Granted _ -> Duration.ZERO;
+			case Busy busy -> Objects.requireNonNullElse(busy.remaining(), NEVER);
+			case Reserved reserved -> Objects.requireNonNullElse(reserved.remaining(), NEVER);
+			default -> NEVER;
+		};
 	}
 
 	/**

@@ -85,7 +85,7 @@ public final class Round {
 
 	private boolean renewed;
 
-	/** No master keeps the lock for longer, after any request so far. */
+	/** The maximum lease, or a longer one that any master was asked for. */
 	private Duration longestLease;
 
 	/**

@@ -17,7 +17,7 @@
 package io.github.redlock.quorum.time;
 
 import java.time.Instant;
-import java.util.concurrent.TimeUnit;
+import java.time.temporal.ChronoUnit;
 
 /**
  * The monotonic clock and the wall clock of this process. The monotonic clock cannot be
@@ -50,8 +50,7 @@ public interface Clocks {
 
 			@Override
 			public long wallMicros() {
-				Instant now = Instant.now();
-				return TimeUnit.SECONDS.toMicros(now.getEpochSecond()) + TimeUnit.NANOSECONDS.toMicros(now.getNano());
+				return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
 			}
 
 		};

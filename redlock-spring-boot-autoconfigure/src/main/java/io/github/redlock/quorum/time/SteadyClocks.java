@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * are never taken back: what has expired by one reading has expired by all later ones,
  * even if a clock is set back. Thread-safe and lock-free.
  */
-public final class SteadyClocks implements Clocks {
+public final class SteadyClocks {
 
 	/** Some wall clocks advance only in steps of up to 16 ms. */
 	private static final long MAX_LAG_NANOS = 20_000_000;
@@ -43,17 +43,8 @@ public final class SteadyClocks implements Clocks {
 		this.wallClock = new AtomicReference<>(new WallClock(clocks.wallMicros() * 1000 - clocks.nanoTime(), 0));
 	}
 
-	@Override
 	public long nanoTime() {
 		return this.clocks.nanoTime();
-	}
-
-	/**
-	 * Return the unadjusted wall clock, which can be set back.
-	 */
-	@Override
-	public long wallMicros() {
-		return this.clocks.wallMicros();
 	}
 
 	/**
@@ -69,7 +60,7 @@ public final class SteadyClocks implements Clocks {
 			WallClock known = Objects.requireNonNull(this.wallClock.get());
 			// the two readings bound the offset, even if this process pauses in between
 			long before = nanoTime();
-			long wall = wallMicros() * 1000;
+			long wall = this.clocks.wallMicros() * 1000;
 			long after = nanoTime();
 			WallClock updated = known.withOffsetBetween(wall - after, wall - before);
 			if (this.wallClock.compareAndSet(known, updated)) {

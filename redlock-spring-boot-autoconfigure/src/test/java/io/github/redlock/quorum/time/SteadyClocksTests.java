@@ -53,7 +53,6 @@ class SteadyClocksTests implements Clocks {
 		assertThat(start.until(this.clocks.now())).hasMillis(1000);
 		this.wallMillis += 20;
 		assertThat(start.until(this.clocks.now())).hasMillis(1020);
-		assertThat(this.clocks.wallMicros()).isEqualTo(-3_980_000);
 	}
 
 	@Test
