@@ -36,14 +36,14 @@ import org.jspecify.annotations.Nullable;
  * @param since when the lock was acquired, by the clocks of the masters, or {@code null}
  * if that is unknown, as for plain Redisson; threads of one instance may have passed it
  * on since then
- * @param remaining the time until the lock expires unless it is renewed, or {@code null}
- * if it never expires
+ * @param remaining how long a majority keeps the lock unless it is renewed, or
+ * {@code null} if it never expires
  * @param token the fencing token with which the holder's instance acquired the lock; each
  * thread that has taken it over since then has the next one, so never fence with this
  * one; for plain Redisson or several holders, the largest token of the key, or zero
  * @param waiting the number of instances that wait for the lock; one that has crashed may
- * count for another 20 seconds plus twice its node timeout, and callers behind a holder
- * in their own instance do not count
+ * count for another 20 seconds plus twice its node timeout, and one does not count while
+ * its callers wait for other callers in the same instance
  * @since 0.1.0
  */
 public record LockHolder(String key, @Nullable String instance, @Nullable Instant since, @Nullable Duration remaining,

@@ -193,7 +193,7 @@ final class QueueTimeout {
 	private boolean hasConclusiveResult(Acquisition predecessor) {
 		LostRound result = predecessor.sharedResult().get();
 		return result != null && !beganBeforeThisCall(result)
-				&& (result.confirmedHolder() != null || !isWorthWaitingFor(predecessor));
+				&& (result.hasConfirmedHolder() || !isWorthWaitingFor(predecessor));
 	}
 
 	/**

@@ -65,7 +65,7 @@ final class ExtraRounds {
 	 * @return the delay, or {@code null} if the caller gets no further round
 	 */
 	@Nullable Duration nextDelay(LostRound lost) {
-		if (lost.confirmedHolder() != null) {
+		if (lost.hasConfirmedHolder()) {
 			return null;
 		}
 		this.losses++;

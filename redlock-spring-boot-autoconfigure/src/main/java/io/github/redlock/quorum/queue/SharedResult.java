@@ -58,7 +58,7 @@ public final class SharedResult {
 		return results.map(SharedResult::get)
 			.filter(Objects::nonNull)
 			.filter((lost) -> lost.appliesTo(requested))
-			.min(Comparator.comparing((lost) -> lost.confirmedHolder() == null))
+			.min(Comparator.comparing((lost) -> !lost.hasConfirmedHolder()))
 			.orElse(null);
 	}
 

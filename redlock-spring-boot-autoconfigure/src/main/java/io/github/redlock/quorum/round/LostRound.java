@@ -63,7 +63,11 @@ public record LostRound(Verdict verdict, LockRequest request, long startNanos, R
 	 * Return the holder, if a majority names the same one. Foreign holders count as one.
 	 */
 	public @Nullable Busy confirmedHolder() {
-		return (this.verdict.isContended() && this.replies.isHeldOnMajority()) ? this.replies.mostNamedHolder() : null;
+		return hasConfirmedHolder() ? this.replies.mostNamedHolder() : null;
+	}
+
+	public boolean hasConfirmedHolder() {
+		return this.verdict.isContended() && this.replies.isHeldOnMajority();
 	}
 
 	/**
@@ -73,7 +77,7 @@ public record LostRound(Verdict verdict, LockRequest request, long startNanos, R
 	 */
 	public CompletableFuture<?> holderSettled() {
 		boolean mayBeHeld = this.verdict == Verdict.BUSY || this.verdict == Verdict.SPLIT;
-		return (mayBeHeld && confirmedHolder() == null) ? this.allReplied : Futures.done();
+		return (mayBeHeld && !hasConfirmedHolder()) ? this.allReplied : Futures.done();
 	}
 
 	/**

@@ -37,6 +37,7 @@ import io.github.redlock.quorum.master.AcquireReply.Granted;
 import io.github.redlock.quorum.master.AcquireReply.NewMaster;
 import io.github.redlock.quorum.master.AcquireReply.Reserved;
 import io.github.redlock.quorum.master.Master;
+import io.github.redlock.quorum.master.QueueState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -217,22 +218,47 @@ public final class Replies {
 	}
 
 	/**
-	 * Describe the holder that most masters name. Unless one owner has a majority,
-	 * foreign ones of a key count as one holder: Redisson's Redlock has another owner on
-	 * each master.
-	 * @return the reply with the median token, and among those the median queue, since a
-	 * single master may have missed a request; {@code null} if no master names one
+	 * Describe the holder that most masters name. Any of them may have missed a request,
+	 * so each figure is chosen separately: the median token, and the time and the queue
+	 * that a majority may confirm.
+	 * @return the combined replies, or {@code null} if no master names a holder
 	 */
 	@Nullable Busy mostNamedHolder() {
+		List<Busy> named = repliesForMostNamedHolder();
+		if (named.isEmpty()) {
+			return null;
+		}
+		// the masters that have not voted may confirm the largest figures
+		int rank = Math.clamp(this.quorum.majority() - (this.quorum.size() - votes()), 1, named.size());
+		Duration remaining = largest(named, rank, Comparator.comparing(Replies::freeAfter)).remaining();
+		QueueState queue = largest(named, rank, Comparator.comparingInt((busy) -> busy.queue().others())).queue();
+		long token = largest(named, named.size() / 2 + 1, Comparator.comparingLong(Busy::token)).token();
+		Busy holder = named.stream().filter((busy) -> busy.instance() != null).findFirst().orElse(named.getFirst());
+		return new Busy(holder.keyIndex(), remaining, token, holder.owner(), queue, holder.instance(),
+				holder.isForeign());
+	}
+
+	/**
+	 * Unless one owner has a majority, foreign ones of a key count as one holder:
+	 * Redisson's Redlock has another owner on each master.
+	 */
+	private List<Busy> repliesForMostNamedHolder() {
 		boolean joinForeign = !isMajority(heldByOneOwner());
 		Map<String, List<Busy>> byHolder = Arrays.stream(this.replies)
 			.filter(Busy.class::isInstance)
 			.map(Busy.class::cast)
-			.sorted(Comparator.comparingLong(Busy::token).thenComparingInt((busy) -> busy.queue().others()))
 			.collect(Collectors
 				.groupingBy((busy) -> (joinForeign && busy.isForeign()) ? "foreign " + busy.keyIndex() : busy.owner()));
-		List<Busy> most = byHolder.values().stream().max(Comparator.comparingInt(List::size)).orElse(List.of());
-		return most.isEmpty() ? null : most.get((most.size() - 1) / 2);
+		return byHolder.values().stream().max(Comparator.comparingInt(List::size)).orElse(List.of());
+	}
+
+	/**
+	 * Return the largest reply for a rank of one, the second largest for two, and so on.
+	 */
+	private static Busy largest(List<Busy> replies, int rank, Comparator<Busy> order) {
+		List<Busy> sorted = new ArrayList<>(replies);
+		sorted.sort(order);
+		return sorted.get(sorted.size() - rank);
 	}
 
 	/**

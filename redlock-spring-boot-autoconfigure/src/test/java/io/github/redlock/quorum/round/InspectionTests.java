@@ -32,6 +32,8 @@ import io.github.redlock.quorum.time.Clocks;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -120,6 +122,33 @@ class InspectionTests {
 		assertThat(inspect(answering(crowded), answering(HELD), answering(FREE))).isCompletedWithValue(HOLDER);
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "1, 5, 5", "5, 1, 5", "5, 5, 1", "9, 5, 5", "5, 9, 5", "5, 5, 9", "5, 9, 1" })
+	void reportsHowLongAMajorityKeepsTheLock(int first, int second, int third) {
+		assertThat(inspect(heldFor(first), heldFor(second), heldFor(third))).isCompletedWithValue(HOLDER);
+	}
+
+	@Test
+	void reportsTheLargerFiguresIfAMissingMasterCouldConfirmThem() {
+		LockHolder larger = figures(5).asHolderOf("a");
+		assertThat(inspect(reporting(1), reporting(5), failing())).isCompletedWithValue(larger);
+		assertThat(inspect(reporting(9), reporting(5), reporting(1), failing(), answering(FREE)))
+			.isCompletedWithValue(larger);
+	}
+
+	@Test
+	void reportsNoExpiryOnlyIfAMajorityHasNone() {
+		Busy endless = new Busy(0, null, HELD.token(), HELD.owner(), QueueState.NONE, HELD.instance(), false);
+		assertThat(inspect(answering(HELD), answering(endless), answering(HELD))).isCompletedWithValue(HOLDER);
+		assertThat(inspect(answering(endless), answering(HELD), answering(endless)))
+			.isCompletedWithValue(endless.asHolderOf("a"));
+	}
+
+	@Test
+	void namesTheInstanceEvenIfAMasterLacksItsName() {
+		assertThat(inspect(answering(HELD), heldWith(HELD.token()), answering(HELD))).isCompletedWithValue(HOLDER);
+	}
+
 	@Test
 	void findsAnOwnerThatMayHoldTheLockOnTheMissingMasters() {
 		assertThat(owners(failing(), failing(), heldBy("holder"), heldBy("orphan"), heldBy("orphan")))
@@ -144,6 +173,20 @@ class InspectionTests {
 
 	private static RecordingMaster heldWith(long token) {
 		return answering(new Busy(0, HELD.remaining(), token, HELD.owner(), QueueState.NONE, null, false));
+	}
+
+	private static RecordingMaster heldFor(int seconds) {
+		return answering(new Busy(0, Duration.ofSeconds(seconds), HELD.token(), HELD.owner(), QueueState.NONE,
+				HELD.instance(), false));
+	}
+
+	private static RecordingMaster reporting(int secondsAndWaiters) {
+		return answering(figures(secondsAndWaiters));
+	}
+
+	private static Busy figures(int secondsAndWaiters) {
+		return new Busy(0, Duration.ofSeconds(secondsAndWaiters), HELD.token(), HELD.owner(),
+				new QueueState(secondsAndWaiters, 1), HELD.instance(), false);
 	}
 
 	private static RecordingMaster answering(AcquireReply reply) {

@@ -513,6 +513,18 @@ class RoundTests implements Clocks {
 	}
 
 	@Test
+	void refusalDoesNotUnderstateWhatOneOfItsTwoRepliesHasMissed() {
+		Busy stale = new Busy(0, Duration.ofSeconds(10), 1, "holder", QueueState.NONE, "holder", false);
+		Busy recent = new Busy(0, Duration.ofSeconds(20), 1, "holder", new QueueState(2, 1), "holder", false);
+		CompletableFuture<Lease> attempt = singleAttempt(
+				List.of(RecordingMaster.answering(stale), RecordingMaster.answering(recent), this.master));
+		assertThat(attempt).failsWithin(Duration.ZERO)
+			.withThrowableThat()
+			.havingCause()
+			.withMessageContaining("held by holder for another 20000 ms; other instances waiting: 2");
+	}
+
+	@Test
 	void waitsForASlowMasterIfItsVoteIsNeeded() {
 		RecordingMaster failing = new RecordingMaster();
 		failing.acquired.completeExceptionally(new IllegalStateException("away"));
