@@ -54,10 +54,7 @@ public final class LeaseScope implements AutoCloseable {
 	/** The scope to restore, which belongs to this thread, unlike {@code outer}. */
 	private final @Nullable LeaseScope previous;
 
-	/**
-	 * What the thread had bound when it switched to this call chain. If these leases
-	 * belong to the same chain, {@code outer} contains them.
-	 */
+	/** The leases that another call chain has bound to this thread. */
 	private final List<Lease> hiddenBindings;
 
 	private LeaseScope(List<Lease> leases, @Nullable LeaseScope outer, boolean asynchronous, @Nullable Future<?> task,
@@ -70,17 +67,26 @@ public final class LeaseScope implements AutoCloseable {
 		this.hiddenBindings = hiddenBindings;
 	}
 
-	/**
-	 * Continue a call chain on this thread, which may be in the middle of another one.
-	 */
-	private static LeaseScope switchTo(List<Lease> leases, @Nullable LeaseScope outer, boolean asynchronous,
-			@Nullable Future<?> task) {
-		return new LeaseScope(leases, outer, asynchronous, task, current.get(), boundLeases()).makeCurrent();
+	private static LeaseScope enter(List<Lease> leases, @Nullable LeaseScope outer, boolean asynchronous,
+			@Nullable Future<?> task, List<Lease> hiddenBindings) {
+		LeaseScope scope = new LeaseScope(leases, outer, asynchronous, task, current.get(), hiddenBindings);
+		current.set(scope);
+		return scope;
 	}
 
-	private LeaseScope makeCurrent() {
-		current.set(this);
-		return this;
+	/**
+	 * Return the bindings to hide from a scope that continues on this thread. If it
+	 * shares no lease with the current work, it belongs to another call chain.
+	 */
+	private static List<Lease> bindingsHiddenFrom(@Nullable LeaseScope continued) {
+		List<Lease> bindings = boundLeases();
+		boolean sameChain = !bindings.isEmpty() && continued != null && continued.find(openLeases()::contains) != null;
+		return sameChain ? bindingsHiddenNow() : bindings;
+	}
+
+	private static List<Lease> bindingsHiddenNow() {
+		LeaseScope scope = current.get();
+		return (scope != null) ? scope.hiddenBindings : List.of();
 	}
 
 	/**
@@ -100,9 +106,7 @@ public final class LeaseScope implements AutoCloseable {
 	 * @return the scope, to be closed by the same thread
 	 */
 	public static LeaseScope open(List<? extends Lease> leases) {
-		LeaseScope outer = current.get();
-		List<Lease> hidden = (outer != null) ? outer.hiddenBindings : List.of();
-		return new LeaseScope(List.copyOf(leases), outer, false, null, outer, hidden).makeCurrent();
+		return enter(List.copyOf(leases), current.get(), false, null, bindingsHiddenNow());
 	}
 
 	/**
@@ -116,7 +120,7 @@ public final class LeaseScope implements AutoCloseable {
 	 * @return the scope, to be closed by the same thread
 	 */
 	public static LeaseScope openAsync(List<? extends Lease> leases, @Nullable LeaseScope outer, Future<?> task) {
-		return switchTo(List.copyOf(leases), withoutEnded(outer), true, task);
+		return enter(List.copyOf(leases), withoutEnded(outer), true, task, bindingsHiddenFrom(outer));
 	}
 
 	/**
@@ -128,7 +132,7 @@ public final class LeaseScope implements AutoCloseable {
 	 * @return the scope, to be closed by the same thread
 	 */
 	public static LeaseScope openAsync(@Nullable LeaseScope outer) {
-		return switchTo(List.of(), withoutEnded(outer), true, null);
+		return enter(List.of(), withoutEnded(outer), true, null, bindingsHiddenFrom(outer));
 	}
 
 	// tasks that start each other would otherwise keep all former leases
@@ -148,16 +152,17 @@ public final class LeaseScope implements AutoCloseable {
 	 * @return the resumed scope, to be closed by the same thread
 	 */
 	public static LeaseScope resume(@Nullable LeaseScope scope) {
-		return (scope != null) ? switchTo(scope.leases, scope.outer, scope.asynchronous, scope.task)
-				: switchTo(List.of(), null, false, null);
+		List<Lease> hidden = bindingsHiddenFrom(scope);
+		return (scope != null) ? enter(scope.leases, scope.outer, scope.asynchronous, scope.task, hidden)
+				: enter(List.of(), null, false, null, hidden);
 	}
 
 	/**
 	 * Bind a lease to the current thread, for instance until its transaction has
 	 * completed. It covers its keys for the call chain on that thread, even after the
 	 * current scope is closed, but does not become the {@linkplain Lease#current()
-	 * current} lease. It does not cover other call chains that are resumed on the thread
-	 * later.
+	 * current} lease. It does not cover a scope that continues on the thread later,
+	 * unless that shares a lease with the current work.
 	 * @param lease the lease
 	 * @return an action that removes the binding, on any thread
 	 */

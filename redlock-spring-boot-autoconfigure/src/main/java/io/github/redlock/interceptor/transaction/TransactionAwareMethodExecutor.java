@@ -18,6 +18,7 @@ package io.github.redlock.interceptor.transaction;
 
 import java.lang.reflect.Method;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -73,14 +74,14 @@ public final class TransactionAwareMethodExecutor implements LockedMethodExecuto
 	@Override
 	public @Nullable Object execute(Method method, Class<?> targetClass, List<String> keys, LockSpec lock,
 			Callable<@Nullable Object> task) throws Exception {
-		List<Lease> held = keptForTransaction(keys);
+		List<Lease> held = LeaseScope.boundLeases()
+			.stream()
+			.filter((lease) -> !Collections.disjoint(lease.keys(), keys))
+			.toList();
 		held.forEach(TransactionAwareMethodExecutor::requireValid);
 		List<String> missingKeys = missingKeys(keys);
 		if (!missingKeys.isEmpty() && !held.isEmpty()) {
-			throw new IllegalTransactionStateException(
-					"The transaction already holds the lock on %s, and cannot atomically acquire the one on %s: "
-						.formatted(held.stream().map(Lease::keys).flatMap(Collection::stream).toList(), keys)
-							+ "let its first @RedLocked method lock all of the keys");
+			throw conflict(held.stream().map(Lease::keys).flatMap(Collection::stream).toList(), keys, missingKeys);
 		}
 		if (!missingKeys.isEmpty() && isInsideTransaction(method, targetClass)) {
 			switch (this.onActive) {
@@ -94,10 +95,16 @@ public final class TransactionAwareMethodExecutor implements LockedMethodExecuto
 		return lock.call(task);
 	}
 
-	// a lease that another call chain has bound to this thread does not count
-	private static List<Lease> keptForTransaction(List<String> keys) {
-		List<Lease> bound = LeaseScope.boundLeases();
-		return bound.isEmpty() ? bound : LeaseScope.openLeases(keys).stream().filter(bound::contains).toList();
+	private static IllegalTransactionStateException conflict(List<String> held, List<String> keys,
+			List<String> missingKeys) {
+		if (!Collections.disjoint(held, missingKeys)) {
+			return new IllegalTransactionStateException(
+					"The lock on %s cannot be acquired: the transaction of this thread holds it for another call chain; "
+						.formatted(keys) + "call the method on another thread, or after the commit");
+		}
+		return new IllegalTransactionStateException(
+				"The transaction already holds the lock on %s, and cannot atomically acquire the one on %s: "
+					.formatted(held, keys) + "let its first @RedLocked method lock all of the keys");
 	}
 
 	/**

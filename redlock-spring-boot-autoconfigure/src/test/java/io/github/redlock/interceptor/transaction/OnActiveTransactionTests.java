@@ -163,7 +163,7 @@ class OnActiveTransactionTests {
 				Sinks.Many<String> events = Sinks.many().multicast().directBestEffort();
 				Mono<String> subscriber = jobs.emit(events.asFlux()).map((event) -> switch (work) {
 					case "task under another lock" -> client.lock("another").call(() -> account.call(() -> event));
-					case "method" -> accounts.atOnce("a");
+					case "method" -> String.valueOf(accounts.token("a"));
 					default -> account.call(() -> event);
 				}).next();
 				CompletableFuture<String> result = work.contains("caller")
@@ -175,13 +175,14 @@ class OnActiveTransactionTests {
 				});
 				assertThat(result).failsWithin(Duration.ofSeconds(20))
 					.withThrowableThat()
-					.withCauseInstanceOf(LockBusyException.class);
+					.withMessageContaining(
+							work.equals("method") ? "holds it for another call chain" : "held by another caller");
 				assertThat(rows(context)).containsExactly("1");
 			});
 	}
 
 	@Test
-	void lockOfATransactionCoversASubscriberThatItSubscribes() {
+	void lockOfATransactionCoversItsOwnSubscriber() {
 		this.contexts.withPropertyValues("redlock.transaction.on-active=after-completion")
 			.withBean(Jobs.class)
 			.run((context) -> inTransaction(context, () -> {
@@ -195,6 +196,40 @@ class OnActiveTransactionTests {
 					.toFuture();
 				await().pollInSameThread().until(() -> events.tryEmitNext("a").isSuccess());
 				assertThat(result).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(token);
+			}));
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void subscriberKeepsALockForItsTransactionFromOneElementToTheNext(boolean outerLockIsKept) {
+		this.contexts.withPropertyValues("redlock.transaction.on-active=after-completion").run((context) -> {
+			Accounts accounts = context.getBean(Accounts.class);
+			Runnable booking = () -> inTransaction(context, () -> {
+				accounts.other("a");
+				accounts.emit("a", Flux.just("1", "2")).doOnNext((text) -> accounts.write("b", text)).blockLast();
+			});
+			if (outerLockIsKept) {
+				booking.run();
+			}
+			else {
+				context.getBean(RedLockClient.class).lock("accounts:a").run(booking);
+			}
+			assertThat(rows(context)).containsExactly("1", "2");
+		});
+	}
+
+	@Test
+	void subscriberDoesNotAcquireAgainWhatItsTransactionHasLost() {
+		this.contexts
+			.withPropertyValues("redlock.transaction.on-active=after-completion",
+					"redlock.transaction.commit-guard=false")
+			.run((context) -> inTransaction(context, () -> {
+				Accounts accounts = context.getBean(Accounts.class);
+				accounts.other("a");
+				Lease lease = accounts.shortly("b", "1");
+				await().until(() -> !lease.isValid());
+				Flux<Long> tokens = accounts.emit("a", Flux.just("b")).map(accounts::token);
+				assertThatExceptionOfType(LeaseLostException.class).isThrownBy(tokens::blockLast);
 			}));
 	}
 
@@ -654,9 +689,9 @@ class OnActiveTransactionTests {
 			this.rows.write(text);
 		}
 
-		@RedLocked(name = "accounts", key = "#account", waitFor = "0s")
-		String atOnce(String account) {
-			return account;
+		@RedLocked(name = "accounts", key = "#account")
+		Flux<String> emit(String account, Flux<String> elements) {
+			return elements;
 		}
 
 		@RedLocked(name = "accounts", key = "#account")
