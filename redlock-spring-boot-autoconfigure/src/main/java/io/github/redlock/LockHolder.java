@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  * thread that has taken it over since then has the next one, so never fence with this
  * one; for plain Redisson or several holders, the largest token of the key, or zero
  * @param waiting the number of instances that wait for the lock; one that has crashed may
- * count for another 20 seconds plus twice its node timeout, and one does not count while
- * its callers wait for other callers in the same instance
+ * count for another 20 seconds plus twice its node timeout; callers that wait behind
+ * others in their own instance do not count
  * @since 0.1.0
  */
 public record LockHolder(String key, @Nullable String instance, @Nullable Instant since, @Nullable Duration remaining,

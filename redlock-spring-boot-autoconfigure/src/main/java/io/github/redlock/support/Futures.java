@@ -102,8 +102,8 @@ public final class Futures {
 	}
 
 	/**
-	 * Return a future whose callbacks run on an executor. If that fails, they run on the
-	 * completing thread, and the outcome stays the same.
+	 * Return a future whose callbacks run on an executor. If it rejects them, they run on
+	 * the completing thread, and the outcome stays the same.
 	 */
 	public static <T extends @Nullable Object> CompletableFuture<T> continuedOn(CompletableFuture<T> future,
 			Executor executor) {

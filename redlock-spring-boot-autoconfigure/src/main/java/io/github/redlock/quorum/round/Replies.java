@@ -220,7 +220,7 @@ public final class Replies {
 	/**
 	 * Describe the holder that most masters name. Any of them may have missed a request,
 	 * so each figure is chosen separately: the median token, and the time and the queue
-	 * that a majority may confirm.
+	 * that a majority could confirm.
 	 * @return the combined replies, or {@code null} if no master names a holder
 	 */
 	@Nullable Busy mostNamedHolder() {
@@ -228,7 +228,7 @@ public final class Replies {
 		if (named.isEmpty()) {
 			return null;
 		}
-		// the masters that have not voted may confirm the largest figures
+		// a figure needs a majority; each master that has not voted counts towards it
 		int rank = Math.clamp(this.quorum.majority() - (this.quorum.size() - votes()), 1, named.size());
 		Duration remaining = largest(named, rank, Comparator.comparing(Replies::freeAfter)).remaining();
 		QueueState queue = largest(named, rank, Comparator.comparingInt((busy) -> busy.queue().others())).queue();
@@ -239,8 +239,8 @@ public final class Replies {
 	}
 
 	/**
-	 * Unless one owner has a majority, foreign ones of a key count as one holder:
-	 * Redisson's Redlock has another owner on each master.
+	 * Unless one owner has a majority, the foreign owners of a key count as one holder:
+	 * Redisson's Redlock has a different owner on each master.
 	 */
 	private List<Busy> repliesForMostNamedHolder() {
 		boolean joinForeign = !isMajority(heldByOneOwner());
