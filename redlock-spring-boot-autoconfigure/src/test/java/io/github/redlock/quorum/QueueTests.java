@@ -209,12 +209,7 @@ class QueueTests implements InvocationHandler, Clocks {
 	void releasesTheLockIfNoThreadCanCompleteTheAcquisition() {
 		this.granting = true;
 		AtomicBoolean refusing = new AtomicBoolean(true);
-		QuorumLocks locks = locks((task) -> {
-			if (refusing.get()) {
-				throw new RejectedExecutionException("no thread");
-			}
-			task.run();
-		});
+		QuorumLocks locks = locks(rejectingWhile(refusing));
 		CompletableFuture<Lease> refused = acquire(locks);
 		assertThat(refused).isCompletedExceptionally();
 		assertThat(this.calls).containsExactly("acquire", "release");
@@ -254,12 +249,7 @@ class QueueTests implements InvocationHandler, Clocks {
 	void reportsThatALockWasReleasedOrBrokenEvenWithoutAThread() {
 		this.granting = true;
 		AtomicBoolean refusing = new AtomicBoolean();
-		QuorumLocks locks = locks((task) -> {
-			if (refusing.get()) {
-				throw new RejectedExecutionException("no thread");
-			}
-			task.run();
-		});
+		QuorumLocks locks = locks(rejectingWhile(refusing));
 		Lease lease = acquire(locks).join();
 		refusing.set(true);
 		this.released = new CompletableFuture<>();
@@ -274,12 +264,7 @@ class QueueTests implements InvocationHandler, Clocks {
 	void reportsALossEvenWithoutAThread() {
 		this.granting = true;
 		AtomicBoolean refusing = new AtomicBoolean();
-		QuorumLocks locks = locks((task) -> {
-			if (refusing.get()) {
-				throw new RejectedExecutionException("no thread");
-			}
-			task.run();
-		});
+		QuorumLocks locks = locks(rejectingWhile(refusing));
 		Lease lease = acquire(locks).join();
 		AtomicBoolean notified = new AtomicBoolean();
 		lease.onLost(() -> notified.set(true));
@@ -658,6 +643,15 @@ class QueueTests implements InvocationHandler, Clocks {
 
 	private CompletableFuture<Lease> singleAttempt(QuorumLocks locks) {
 		return locks.acquireAsync(KEYS, new LockOptions(LEASE, Duration.ZERO));
+	}
+
+	private static Executor rejectingWhile(AtomicBoolean refusing) {
+		return (task) -> {
+			if (refusing.get()) {
+				throw new RejectedExecutionException("no thread");
+			}
+			task.run();
+		};
 	}
 
 	private QuorumLocks locks(Executor callbacks) {

@@ -175,6 +175,8 @@ class OnActiveTransactionTests {
 				});
 				assertThat(result).failsWithin(Duration.ofSeconds(20))
 					.withThrowableThat()
+					.withCauseInstanceOf(
+							work.equals("method") ? IllegalTransactionStateException.class : LockBusyException.class)
 					.withMessageContaining(
 							work.equals("method") ? "holds it for another call chain" : "held by another caller");
 				assertThat(rows(context)).containsExactly("1");
