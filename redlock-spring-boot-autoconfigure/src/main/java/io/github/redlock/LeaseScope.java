@@ -40,7 +40,9 @@ public final class LeaseScope implements AutoCloseable {
 	/** Leases that belong to a thread, whatever its scopes are. */
 	private static final ThreadLocal<@Nullable List<Lease>> bound = new ThreadLocal<>();
 
-	/** The current lease, if there is one, and others on which the work depends. */
+	/**
+	 * The leases on which the work depends. In an entered scope, the first is current.
+	 */
 	private final List<Lease> leases;
 
 	private final @Nullable LeaseScope outer;
@@ -54,7 +56,7 @@ public final class LeaseScope implements AutoCloseable {
 	/** The scope to restore, which belongs to this thread, unlike {@code outer}. */
 	private final @Nullable LeaseScope previous;
 
-	/** The leases that another call chain has bound to this thread. */
+	/** Bound to this thread by work with which this scope shares no lease. */
 	private final List<Lease> hiddenBindings;
 
 	private LeaseScope(List<Lease> leases, @Nullable LeaseScope outer, boolean asynchronous, @Nullable Future<?> task,
@@ -76,7 +78,7 @@ public final class LeaseScope implements AutoCloseable {
 
 	/**
 	 * Return the bindings to hide from a scope that continues on this thread. If it
-	 * shares no lease with the current work, it belongs to another call chain.
+	 * shares no lease with the work that it interrupts, it belongs to another call chain.
 	 */
 	private static List<Lease> bindingsHiddenFrom(@Nullable LeaseScope continued) {
 		List<Lease> bindings = boundLeases();
@@ -126,7 +128,8 @@ public final class LeaseScope implements AutoCloseable {
 	/**
 	 * Open a scope on the current thread for asynchronous work without a lease of its
 	 * own, such as a subscriber. The leases of its caller cover their keys until they are
-	 * released.
+	 * released. Those that are {@linkplain #bind bound} to the thread may be hidden from
+	 * it.
 	 * @param outer the scope of the caller, open or closed, or {@code null} if there is
 	 * none
 	 * @return the scope, to be closed by the same thread
@@ -200,6 +203,7 @@ public final class LeaseScope implements AutoCloseable {
 		if (scope != null && !scope.hiddenBindings.isEmpty()) {
 			leases = leases.stream().filter(Predicate.not(scope.hiddenBindings::contains)).toList();
 		}
+		// never entered: it carries the bindings to whoever continues this scope
 		return leases.isEmpty() ? scope : new LeaseScope(leases, scope, false, null, null, List.of());
 	}
 

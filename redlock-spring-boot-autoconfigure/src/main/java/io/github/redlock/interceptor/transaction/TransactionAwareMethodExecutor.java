@@ -74,6 +74,8 @@ public final class TransactionAwareMethodExecutor implements LockedMethodExecuto
 	@Override
 	public @Nullable Object execute(Method method, Class<?> targetClass, List<String> keys, LockSpec lock,
 			Callable<@Nullable Object> task) throws Exception {
+		// includes leases that are hidden from this call chain, whose keys are still
+		// missing
 		List<Lease> held = LeaseScope.boundLeases()
 			.stream()
 			.filter((lease) -> !Collections.disjoint(lease.keys(), keys))
@@ -110,7 +112,7 @@ public final class TransactionAwareMethodExecutor implements LockedMethodExecuto
 	/**
 	 * Return the keys that the call chain does not hold yet.
 	 * @param keys the keys to lock
-	 * @return the keys that no valid lease of an open scope covers
+	 * @return the keys that no valid lease of the current scope covers
 	 */
 	private static List<String> missingKeys(List<String> keys) {
 		LeaseScope chain = LeaseScope.current();
