@@ -26,9 +26,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.github.redlock.quorum.master.AcquireReply;
 import io.github.redlock.quorum.master.AcquireReply.Busy;
@@ -224,7 +226,8 @@ public final class Replies {
 	 * @return the combined replies, or {@code null} if no master names a holder
 	 */
 	@Nullable Busy mostNamedHolder() {
-		List<Busy> named = repliesForMostNamedHolder();
+		// a master that lacks one of the holder's keys describes another
+		List<Busy> named = largestGroup(repliesForMostNamedHolder().stream(), Busy::keyIndex);
 		if (named.isEmpty()) {
 			return null;
 		}
@@ -244,12 +247,16 @@ public final class Replies {
 	 */
 	private List<Busy> repliesForMostNamedHolder() {
 		boolean joinForeign = !isMajority(heldByOneOwner());
-		Map<String, List<Busy>> byHolder = Arrays.stream(this.replies)
-			.filter(Busy.class::isInstance)
-			.map(Busy.class::cast)
-			.collect(Collectors
-				.groupingBy((busy) -> (joinForeign && busy.isForeign()) ? "foreign " + busy.keyIndex() : busy.owner()));
-		return byHolder.values().stream().max(Comparator.comparingInt(List::size)).orElse(List.of());
+		return largestGroup(Arrays.stream(this.replies).filter(Busy.class::isInstance).map(Busy.class::cast),
+				(busy) -> (joinForeign && busy.isForeign()) ? "foreign " + busy.keyIndex() : busy.owner());
+	}
+
+	private static List<Busy> largestGroup(Stream<Busy> replies, Function<Busy, ?> classifier) {
+		return replies.collect(Collectors.groupingBy(classifier))
+			.values()
+			.stream()
+			.max(Comparator.comparingInt(List::size))
+			.orElse(List.of());
 	}
 
 	/**

@@ -525,6 +525,17 @@ class RoundTests implements Clocks {
 	}
 
 	@Test
+	void describesOneKeyIfTheHolderLacksAnotherOnAMaster() {
+		Busy onA = new Busy(0, Duration.ofSeconds(10), 1, "holder", QueueState.NONE, "holder", false);
+		Busy onB = new Busy(1, Duration.ofSeconds(20), 1, "holder", new QueueState(2, 1), "holder", false);
+		Round round = round(
+				quorum(List.of(RecordingMaster.answering(onA), RecordingMaster.answering(onB), this.master)),
+				new LockRequest(List.of("a", "b"), "owner", REQUEST.lease()));
+		this.loop.submit(round::begin);
+		assertThat(round.lost().confirmedHolder()).isIn(onA, onB);
+	}
+
+	@Test
 	void waitsForASlowMasterIfItsVoteIsNeeded() {
 		RecordingMaster failing = new RecordingMaster();
 		failing.acquired.completeExceptionally(new IllegalStateException("away"));
