@@ -53,6 +53,9 @@ public final class Replies {
 
 	private final @Nullable AcquireReply[] replies;
 
+	/** Cached until the next reply, since thousands of queued callers may report it. */
+	private @Nullable Busy mostNamedHolder;
+
 	Replies(Quorum quorum) {
 		this.quorum = quorum;
 		this.replies = new @Nullable AcquireReply[quorum.size()];
@@ -60,6 +63,7 @@ public final class Replies {
 
 	void set(Master master, @Nullable AcquireReply reply) {
 		this.replies[master.index()] = reply;
+		this.mostNamedHolder = null;
 	}
 
 	public @Nullable AcquireReply of(Master master) {
@@ -226,6 +230,13 @@ public final class Replies {
 	 * @return the combined replies, or {@code null} if no master names a holder
 	 */
 	@Nullable Busy mostNamedHolder() {
+		if (this.mostNamedHolder == null) {
+			this.mostNamedHolder = combineRepliesForHolder();
+		}
+		return this.mostNamedHolder;
+	}
+
+	private @Nullable Busy combineRepliesForHolder() {
 		// a master that lacks one of the holder's keys describes another
 		List<Busy> named = largestGroup(repliesForMostNamedHolder().stream(), Busy::keyIndex);
 		if (named.isEmpty()) {

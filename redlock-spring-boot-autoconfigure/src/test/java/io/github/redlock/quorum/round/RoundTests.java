@@ -525,6 +525,19 @@ class RoundTests implements Clocks {
 	}
 
 	@Test
+	void lateReplyCorrectsTheFiguresOfTheHolder() {
+		Busy usual = new Busy(0, Duration.ofSeconds(2), 1, "holder", QueueState.NONE, "holder", false);
+		Busy grantedLate = new Busy(0, Duration.ofSeconds(8), 1, "holder", QueueState.NONE, "holder", false);
+		Round round = round(
+				quorum(List.of(RecordingMaster.answering(usual), RecordingMaster.answering(grantedLate), this.master)),
+				REQUEST);
+		this.loop.submit(round::begin);
+		assertThat(round.lost().confirmedHolder()).isEqualTo(grantedLate);
+		this.master.acquired.complete(usual);
+		assertThat(round.lost().confirmedHolder()).isEqualTo(usual);
+	}
+
+	@Test
 	void describesOneKeyIfTheHolderLacksAnotherOnAMaster() {
 		Busy onA = new Busy(0, Duration.ofSeconds(10), 1, "holder", QueueState.NONE, "holder", false);
 		Busy onB = new Busy(1, Duration.ofSeconds(20), 1, "holder", new QueueState(2, 1), "holder", false);
