@@ -60,7 +60,8 @@ public record LostRound(Verdict verdict, LockRequest request, long startNanos, R
 	}
 
 	/**
-	 * Return the holder, if a majority names the same one. Foreign holders count as one.
+	 * Return the holder, if a majority names the same one. Foreign holders of the same
+	 * key count as one.
 	 */
 	public @Nullable Busy confirmedHolder() {
 		return hasConfirmedHolder() ? this.replies.mostNamedHolder() : null;

@@ -43,7 +43,8 @@ import io.github.redlock.quorum.master.QueueState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replies of the masters so far, and what they mean for a {@link Round}.
+ * The replies of the masters so far, and what they mean for a {@link Round}. Confined to
+ * the event loop.
  */
 public final class Replies {
 
@@ -242,7 +243,8 @@ public final class Replies {
 		if (named.isEmpty()) {
 			return null;
 		}
-		// a figure needs a majority; each master that has not voted counts towards it
+		// of three masters: the second largest figure, or the largest if one has not
+		// voted or only one describes the key
 		int rank = Math.clamp(this.quorum.majority() - (this.quorum.size() - votes()), 1, named.size());
 		Duration remaining = largest(named, rank, Comparator.comparing(Replies::freeAfter)).remaining();
 		QueueState queue = largest(named, rank, Comparator.comparingInt((busy) -> busy.queue().others())).queue();
