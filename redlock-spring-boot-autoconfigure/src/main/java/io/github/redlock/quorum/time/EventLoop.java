@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  * Tasks run in the order of their submission. But a burst of callers must not delay
  * renewals and replies, so their tasks are <i>throttled</i>: only one is ready at a time.
  * The others wait in two backlogs. Releases go first, since their locks are idle
- * meanwhile.
+ * meanwhile. Those that have piled up run as one task, so that their requests travel
+ * together.
  */
 public final class EventLoop implements Executor, Timer {
 
@@ -53,6 +54,9 @@ public final class EventLoop implements Executor, Timer {
 
 	/** A turn also ends after this many tasks. */
 	private static final int MAX_TASKS_IN_A_ROW = 256;
+
+	/** As many as fit into one message to a master. */
+	private static final int MAX_RELEASES_IN_A_ROW = 64;
 
 	private final AtomicBoolean running = new AtomicBoolean();
 
@@ -258,9 +262,26 @@ public final class EventLoop implements Executor, Timer {
 	private void admitThrottledTask() {
 		Queue<Task> backlog = nextBacklog();
 		if (!this.throttledTaskReady && !backlog.isEmpty()) {
-			this.ready.add(backlog.element());
-			backlog.remove();
+			if (backlog == this.releaseBacklog) {
+				// counted now, since later ones must not overtake the tasks that follow
+				long count = backlog.stream().limit(MAX_RELEASES_IN_A_ROW).count();
+				this.ready.add(new Task(() -> runReleases(count), backlog));
+			}
+			else {
+				this.ready.add(backlog.element());
+				backlog.remove();
+			}
 			this.throttledTaskReady = true;
+		}
+	}
+
+	private void runReleases(long count) {
+		long start = this.nanoTime.getAsLong();
+		for (int i = 0; i < count; i++) {
+			this.releaseBacklog.remove().code.run();
+			if (this.nanoTime.getAsLong() - start >= MAX_TURN_NANOS) {
+				break;
+			}
 		}
 	}
 

@@ -121,6 +121,34 @@ class EventLoopTests {
 	}
 
 	@Test
+	void releasesThatHavePiledUpRunBeforeTheFirstOneIsSent() {
+		this.loop.executeForCaller(() -> this.ran.add("caller"));
+		this.loop.executeRelease(() -> this.loop.execute(() -> this.ran.add("send")));
+		IntStream.range(0, 50).forEach((i) -> this.loop.executeRelease(() -> this.ran.add("release")));
+		runThread();
+		assertThat(this.ran).hasSize(52).endsWith("send");
+	}
+
+	@Test
+	void aBatchOfReleasesDoesNotOvertakeEarlierTasks() {
+		this.loop.executeRelease(() -> this.ran.add("first"));
+		this.loop.execute(() -> this.ran.add("loss"));
+		this.loop.executeRelease(() -> this.ran.add("second"));
+		runThread();
+		assertThat(this.ran).containsExactly("first", "loss", "second");
+	}
+
+	@Test
+	void aBatchOfReleasesContinuesAfterAnError() {
+		IntStream.range(0, 10).forEach((i) -> this.loop.executeRelease(() -> {
+			throw new StackOverflowError("expected");
+		}));
+		this.loop.executeRelease(() -> this.ran.add("next"));
+		runThread();
+		assertThat(this.ran).containsExactly("next");
+	}
+
+	@Test
 	void aReleaseWaitsForOnlyOneCallerOfABurst() {
 		IntStream.range(0, 1000).forEach((i) -> this.loop.executeForCaller(() -> this.ran.add("caller")));
 		this.loop.submitRelease(() -> CompletableFuture.completedStage(this.ran.add("release")));
