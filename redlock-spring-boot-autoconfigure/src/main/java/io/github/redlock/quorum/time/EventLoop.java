@@ -49,7 +49,10 @@ public final class EventLoop implements Executor, Timer {
 
 	private static final Logger logger = Loggers.of(EventLoop.class);
 
-	/** A turn ends after this time, so that the thread reads the replies. */
+	/**
+	 * A turn ends after this time, so that the thread reads the replies. Its last task
+	 * may be a batch of releases, which can take as long again.
+	 */
 	private static final long MAX_TURN_NANOS = 2_000_000;
 
 	/** A turn also ends after this many tasks. */
@@ -263,7 +266,7 @@ public final class EventLoop implements Executor, Timer {
 		Queue<Task> backlog = nextBacklog();
 		if (!this.throttledTaskReady && !backlog.isEmpty()) {
 			if (backlog == this.releaseBacklog) {
-				// counted now, since later ones must not overtake the tasks that follow
+				// counted now, so that later ones do not overtake earlier tasks
 				long count = backlog.stream().limit(MAX_RELEASES_IN_A_ROW).count();
 				this.ready.add(new Task(() -> runReleases(count), backlog));
 			}
@@ -275,6 +278,7 @@ public final class EventLoop implements Executor, Timer {
 		}
 	}
 
+	// they have stayed in the backlog, from which nothing is admitted meanwhile
 	private void runReleases(long count) {
 		long start = this.nanoTime.getAsLong();
 		for (int i = 0; i < count; i++) {
