@@ -22,7 +22,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Thrown when too few masters answer in time. Whether the lock is free is then unknown.
+ * Thrown when too few masters answer in time, or when this process is too overloaded to
+ * ask them. Whether the lock is free is then unknown.
  *
  * @since 0.1.0
  */

@@ -44,7 +44,7 @@ import io.github.redlock.test.RedisMasters;
  * With the system property {@code reuseKeys}, each caller keeps its key instead, so that
  * more callers also mean more keys. With the system property {@code oneKey}, all of them
  * compete for one key instead. They wait for that many milliseconds, and try again at
- * once if they fail.
+ * once if they fail. The system property {@code waitFor} does the same for unique keys.
  */
 public final class LoadBenchmark {
 
@@ -58,6 +58,9 @@ public final class LoadBenchmark {
 
 	/** The wait time in ms if all callers request one key, or else {@code null}. */
 	private static final Long ONE_KEY_WAIT = Long.getLong("oneKey");
+
+	/** The wait time in ms for unique keys, or {@code null} for the default. */
+	private static final Long WAIT = Long.getLong("waitFor");
 
 	private static final List<Integer> CALLERS = List.of(300, 1000, 2000, 5000, 20000);
 
@@ -168,7 +171,8 @@ public final class LoadBenchmark {
 			if (ONE_KEY_WAIT != null) {
 				return lock("contended").waitFor(Duration.ofMillis(ONE_KEY_WAIT));
 			}
-			return lock("unique:" + (REUSE_KEYS ? caller : keys.incrementAndGet()));
+			RedLockClient.LockSpec lock = lock("unique:" + (REUSE_KEYS ? caller : keys.incrementAndGet()));
+			return (WAIT != null) ? lock.waitFor(Duration.ofMillis(WAIT)) : lock;
 		}
 
 		private void next(int caller) {

@@ -128,10 +128,11 @@ final class LockFailures {
 				keys);
 	}
 
-	static QuorumUnavailableException notAsked(List<String> keys, Duration waited, int waiting) {
+	static QuorumUnavailableException notAsked(List<String> keys, Duration waited, Quorum quorum) {
 		return new QuorumUnavailableException(
-				"The masters could not be asked for the lock on %s within %d ms: %d acquisitions of this process are waiting for them"
-					.formatted(KeyLists.abbreviate(keys), waited.toMillis(), waiting),
+				"The masters could not be asked for the lock on %s within %d ms: %d acquisitions of this process are waiting for them; its event loop has a backlog of %d tasks"
+					.formatted(KeyLists.abbreviate(keys), waited.toMillis(), quorum.limiter().waiting(),
+							quorum.loop().callerBacklogSize()),
 				keys, Map.of());
 	}
 

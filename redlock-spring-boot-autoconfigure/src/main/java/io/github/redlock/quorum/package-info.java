@@ -92,7 +92,7 @@
  * <dd>A mark that a release leaves on a master for requests that may still arrive. The
  * master refuses them ({@code AcquireReply.AlreadyReleased}).
  * <dt>limiter
- * <dd>Limits how many rounds this process runs at once.
+ * <dd>Limits how many rounds this process runs at once, and sheds overdue callers.
  * <dt>checkup
  * <dd>A request to all masters twice a second, which shows their clocks and their state.
  * <dt>suspension of the machine

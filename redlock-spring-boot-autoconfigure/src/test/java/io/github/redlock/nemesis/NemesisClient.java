@@ -74,6 +74,8 @@ public final class NemesisClient {
 
 	static final String LONGEST_PAUSE = "longest pause";
 
+	static final String LONGEST_WAIT = "longest wait";
+
 	static final String READY = "ready";
 
 	static final String STOPPED = "stopped";
@@ -121,6 +123,10 @@ public final class NemesisClient {
 	private final AtomicLong lossesOfWorkers = new AtomicLong();
 
 	private final AtomicLong grantedInBursts = new AtomicLong();
+
+	private final AtomicLong longestWaitNanos = new AtomicLong();
+
+	private final AtomicLong waitingInBursts = new AtomicLong();
 
 	private volatile long longestPauseMillis;
 
@@ -174,6 +180,7 @@ public final class NemesisClient {
 				case COUNT_LOST -> print(COUNTED + " " + this.kept.stream().filter(Lease::isLost).count());
 				case COUNT_GRANTED -> print(COUNTED + " " + this.grantedInBursts.getAndSet(0));
 				case LONGEST_PAUSE -> print(COUNTED + " " + this.longestPauseMillis);
+				case LONGEST_WAIT -> print(COUNTED + " " + longestWaitInBursts().toMillis());
 				default -> throw new IOException("Unknown order " + command);
 			}
 		}
@@ -252,11 +259,24 @@ public final class NemesisClient {
 
 	private void burst() {
 		for (int i = 0; i < BURST_SIZE; i++) {
-			this.redLock.lock("burst:" + this.number + ":" + i).acquireAsync().thenAccept((lease) -> {
-				this.grantedInBursts.incrementAndGet();
-				lease.closeAsync();
+			long begin = System.nanoTime();
+			this.waitingInBursts.incrementAndGet();
+			this.redLock.lock("burst:" + this.number + ":" + i).acquireAsync().whenComplete((lease, failure) -> {
+				this.longestWaitNanos.accumulateAndGet(System.nanoTime() - begin, Math::max);
+				this.waitingInBursts.decrementAndGet();
+				if (failure == null) {
+					this.grantedInBursts.incrementAndGet();
+					lease.closeAsync();
+				}
 			});
 		}
+	}
+
+	private Duration longestWaitInBursts() {
+		while (this.waitingInBursts.get() > 0) {
+			pause(Duration.ofMillis(10));
+		}
+		return Duration.ofNanos(this.longestWaitNanos.get());
 	}
 
 	private void record(Ledger ledger) throws SQLException, InterruptedException {

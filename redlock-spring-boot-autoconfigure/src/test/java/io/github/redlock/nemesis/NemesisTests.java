@@ -199,6 +199,7 @@ class NemesisTests {
 		long grantedByAll = count(NemesisClient.COUNT_GRANTED);
 		nemesis.injectBurstsWhileAMinorityHangs(DURATION.dividedBy(2));
 		long grantedByMajority = count(NemesisClient.COUNT_GRANTED);
+		List<String> waits = answers(NemesisClient.LONGEST_WAIT, NemesisClient.COUNTED);
 		answers(NemesisClient.STOP, NemesisClient.STOPPED);
 		long lost = count(NemesisClient.COUNT_LOST);
 		List<String> pauses = answers(NemesisClient.LONGEST_PAUSE, NemesisClient.COUNTED);
@@ -206,9 +207,9 @@ class NemesisTests {
 		System.out.printf("""
 				nemesis: %d s: %d leases of workers, faults %s
 				nemesis: %d locks granted in bursts, and %d while a minority hung; %d renewed leases lost
-				nemesis: the clients were paused for up to %s ms
+				nemesis: the clients were paused for up to %s ms, and the callers of bursts waited for up to %s ms
 				""", DURATION.toSeconds(), history.leases(), nemesis.faultsByKind(), grantedByAll, grantedByMajority,
-				lost, pauses);
+				lost, pauses, waits);
 		assertThat(lost).as("leases lost by clients that were paused for up to %s ms", pauses).isZero();
 		assertThat(Math.min(grantedByAll, grantedByMajority)).isGreaterThan(GRANTS_A_SECOND * DURATION.toSeconds() / 2);
 		assertThat(history.check()).isEmpty();

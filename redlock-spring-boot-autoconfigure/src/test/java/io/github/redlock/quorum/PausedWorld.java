@@ -291,6 +291,14 @@ final class PausedWorld implements InvocationHandler, Clocks {
 		this.pause = length;
 	}
 
+	/**
+	 * Let time pass without running any tasks.
+	 * @param length the duration
+	 */
+	void pause(Duration length) {
+		this.time.pause(length);
+	}
+
 	long reads() {
 		return this.reads;
 	}

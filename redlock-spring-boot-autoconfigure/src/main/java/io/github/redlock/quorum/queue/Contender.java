@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * Rounds continue during the wait time, and then for as long as {@link ExtraRounds}
- * allows. The caller also gives up if no permit is granted in time.
+ * allows. The caller also gives up if no permit is granted in time, or if it is shed.
  */
 public final class Contender {
 
@@ -140,6 +140,11 @@ public final class Contender {
 		// the task that handles a cancellation may wait behind thousands of others
 		if (this.caller.isCancelled()) {
 			permit.release(Verdict.ABANDONED);
+			return;
+		}
+		if (this.rounds == 0 && this.quorum.limiter().sheds(this.caller.timeLeft())) {
+			// in a later task, since a long queue of callers would exhaust the stack
+			this.quorum.loop().execute(step(this.caller::giveUpOverloaded));
 			return;
 		}
 		this.rounds++;
@@ -271,7 +276,7 @@ public final class Contender {
 	}
 
 	public boolean isFirstRoundInLimiter() {
-		return this.rounds == 0 && this.permit != null && !this.permit.granted().isDone();
+		return this.rounds == 0 && this.permit != null && !this.permit.isReleased();
 	}
 
 	/**

@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * decrease. While rounds wait, it grows with each one that the masters decide within two
  * node timeouts, one for each possible round trip. It shrinks with each one that takes
  * longer.
+ * <p>
+ * If the process itself cannot keep up, it {@linkplain #sheds sheds} overdue callers.
  */
 public final class RoundLimiter {
 
@@ -44,6 +46,15 @@ public final class RoundLimiter {
 	private static final int MAX_LIMIT = 512;
 
 	private static final int DECREASE_DIVISOR = 16;
+
+	/** How far a caller may be overdue without being shed. */
+	private static final Duration TOLERATED_DELAY = Duration.ofSeconds(2);
+
+	/** Of the callers that are overdue by n such steps, one in n gets a round. */
+	private static final Duration SHEDDING_STEP = Duration.ofMillis(500);
+
+	/** Overdue callers are served in groups, which share their messages. */
+	private static final int SHEDDING_GROUP = 64;
 
 	private final long longestRound;
 
@@ -60,6 +71,8 @@ public final class RoundLimiter {
 	private int limit = MIN_LIMIT;
 
 	private int running;
+
+	private long overdueCallers;
 
 	RoundLimiter(Duration nodeTimeout, Clocks clocks, EventLoop loop) {
 		this.longestRound = 2 * nodeTimeout.toNanos();
@@ -81,6 +94,23 @@ public final class RoundLimiter {
 			this.waiting.add(permit);
 		}
 		return permit;
+	}
+
+	/**
+	 * Decide whether a caller must give up instead of beginning its first round. Each
+	 * round delays the backlog of the event loop, so a long backlog would never shrink if
+	 * all overdue callers got one. If none did, callers that retry at once would stay
+	 * overdue for good. So the share that is shed grows with the delay.
+	 * @param timeLeft the rest of its wait time, which is negative after its end
+	 */
+	public boolean sheds(Duration timeLeft) {
+		// with a short backlog, the caller is late only because the process was paused
+		if (this.loop.callerBacklogSize() <= MAX_LIMIT || timeLeft.compareTo(TOLERATED_DELAY.negated()) > 0) {
+			return false;
+		}
+		long steps = timeLeft.negated().toMillis() / SHEDDING_STEP.toMillis();
+		long group = this.overdueCallers++ / SHEDDING_GROUP;
+		return group % steps != 0;
 	}
 
 	private void adaptLimit(Verdict verdict, long roundNanos) {
@@ -136,6 +166,10 @@ public final class RoundLimiter {
 				this.grantedNanos = RoundLimiter.this.clocks.nanoTime();
 				this.granted.complete(null);
 			}
+		}
+
+		public boolean isReleased() {
+			return this.released;
 		}
 
 		/**

@@ -73,6 +73,9 @@ public final class EventLoop implements Executor, Timer {
 
 	private final Queue<Task> callerBacklog = new ConcurrentLinkedQueue<>();
 
+	/** Counted here, since a linked queue has to be traversed for its size. */
+	private int callerBacklogSize;
+
 	private boolean throttledTaskReady;
 
 	private final Executor thread;
@@ -195,6 +198,13 @@ public final class EventLoop implements Executor, Timer {
 	}
 
 	/**
+	 * Return how many tasks of callers wait to be admitted. Only for tasks of this loop.
+	 */
+	public int callerBacklogSize() {
+		return this.callerBacklogSize;
+	}
+
+	/**
 	 * Return the timer for tasks that must be on time even if this loop is late.
 	 */
 	public Timer independentTimer() {
@@ -257,6 +267,9 @@ public final class EventLoop implements Executor, Timer {
 		for (Task task = this.submitted.peek(); task != null; task = this.submitted.peek()) {
 			Objects.requireNonNullElse(task.backlog, this.ready).add(task);
 			this.submitted.remove();
+			if (task.backlog == this.callerBacklog) {
+				this.callerBacklogSize++;
+			}
 			admitThrottledTask();
 		}
 		admitThrottledTask();
@@ -273,6 +286,7 @@ public final class EventLoop implements Executor, Timer {
 			else {
 				this.ready.add(backlog.element());
 				backlog.remove();
+				this.callerBacklogSize--;
 			}
 			this.throttledTaskReady = true;
 		}
