@@ -275,6 +275,7 @@ public final class Contender {
 		return this.sharedResult;
 	}
 
+	// includes a caller that has its permit, but is about to be shed
 	public boolean isFirstRoundInLimiter() {
 		return this.rounds == 0 && this.permit != null && !this.permit.isReleased();
 	}
@@ -380,7 +381,9 @@ public final class Contender {
 
 		void giveUp(LostRound lost);
 
-		/** Give up because the limiter has not admitted a round in time. */
+		/**
+		 * Give up because the limiter has shed it, or has not admitted a round in time.
+		 */
 		void giveUpOverloaded();
 
 	}

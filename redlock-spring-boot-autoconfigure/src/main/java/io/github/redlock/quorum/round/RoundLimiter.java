@@ -47,10 +47,13 @@ public final class RoundLimiter {
 
 	private static final int DECREASE_DIVISOR = 16;
 
+	/** How many tasks of callers may wait for the event loop before anyone is shed. */
+	private static final int TOLERATED_BACKLOG = 512;
+
 	/** How far a caller may be overdue without being shed. */
 	private static final Duration TOLERATED_DELAY = Duration.ofSeconds(2);
 
-	/** Of the callers that are overdue by n such steps, one in n gets a round. */
+	/** Of the callers that are overdue by n such steps, about one in n is served. */
 	private static final Duration SHEDDING_STEP = Duration.ofMillis(500);
 
 	/** Overdue callers are served in groups, which share their messages. */
@@ -104,8 +107,8 @@ public final class RoundLimiter {
 	 * @param timeLeft the rest of its wait time, which is negative after its end
 	 */
 	public boolean sheds(Duration timeLeft) {
-		// with a short backlog, the caller is late only because the process was paused
-		if (this.loop.callerBacklogSize() <= MAX_LIMIT || timeLeft.compareTo(TOLERATED_DELAY.negated()) > 0) {
+		// a short backlog, as after a pause of the process, is served soon anyway
+		if (this.loop.callerBacklogSize() <= TOLERATED_BACKLOG || timeLeft.compareTo(TOLERATED_DELAY.negated()) > 0) {
 			return false;
 		}
 		long steps = timeLeft.negated().toMillis() / SHEDDING_STEP.toMillis();
