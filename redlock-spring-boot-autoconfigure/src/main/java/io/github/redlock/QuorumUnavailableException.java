@@ -43,7 +43,8 @@ public class QuorumUnavailableException extends RedLockException {
 	}
 
 	/**
-	 * Return the answer of each master.
+	 * Return the answer of each master. A failed acquisition has none if the cause is in
+	 * this process, such as an overload or a pause.
 	 * @return the answers by master name, in the configured order; may be empty
 	 */
 	public Map<String, String> getAnswers() {

@@ -27,6 +27,7 @@ import java.util.concurrent.locks.Lock;
 
 import io.github.redlock.Lease;
 import io.github.redlock.LockBusyException;
+import io.github.redlock.QuorumUnavailableException;
 import io.github.redlock.RedLockException;
 import io.github.redlock.integration.RedLockRegistry.HoldKey;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +39,10 @@ import org.springframework.dao.CannotAcquireLockException;
  * {@code DistributedLock}.
  * <p>
  * All methods that acquire the lock throw a {@link CannotAcquireLockException} if there
- * is no quorum of masters. With a {@linkplain RedLockRegistry#setRenewalTaskScheduler
- * renewal scheduler}, a {@code ttl} does not limit how long the lock is held.
+ * is no quorum of masters. The {@code tryLock} methods also do so if this process is too
+ * overloaded to ask them in time. With a
+ * {@linkplain RedLockRegistry#setRenewalTaskScheduler renewal scheduler}, a {@code ttl}
+ * does not limit how long the lock is held.
  *
  * @since 0.1.0
  */
@@ -106,14 +109,24 @@ public class RegistryLock implements Lock {
 	private void lockInterruptibly(@Nullable Duration ttl) throws InterruptedException {
 		Hold hold = hold();
 		if (hold == null) {
-			// only an attempt with a limited wait time reports a missing quorum soon
-			boolean acquired = acquire(this.registry.specify(this.key, ttl)::acquire, ttl);
+			boolean acquired = acquire(() -> firstAttempt(ttl), ttl);
 			while (!acquired) {
 				acquired = acquire(() -> awaitTurn(ttl), ttl);
 			}
 		}
 		else if (!reenter(hold, ttl)) {
 			throw new CannotAcquireLockException(lostWhileHeld());
+		}
+	}
+
+	// only an attempt with a limited wait time reports a missing quorum soon
+	private Lease firstAttempt(@Nullable Duration ttl) throws InterruptedException {
+		try {
+			return this.registry.specify(this.key, ttl).acquire();
+		}
+		catch (QuorumUnavailableException ex) {
+			rethrowIfMastersHaveFailed(ex);
+			return awaitTurn(ttl);
 		}
 	}
 
@@ -141,12 +154,28 @@ public class RegistryLock implements Lock {
 				return request.get(this.registry.quorumCheckInterval().toNanos(), TimeUnit.NANOSECONDS);
 			}
 			catch (TimeoutException ex) {
-				// queues behind the request, and throws if that has found no quorum
-				this.registry.specify(this.key, null).tryAcquire().ifPresent(Lease::close);
+				checkQuorum();
 			}
 			catch (ExecutionException ex) {
 				throw (ex.getCause() instanceof RedLockException failure) ? failure : cannotAcquire(ex);
 			}
+		}
+	}
+
+	// queues behind the waiting request, and throws if that has found no quorum
+	private void checkQuorum() {
+		try {
+			this.registry.specify(this.key, null).tryAcquire().ifPresent(Lease::close);
+		}
+		catch (QuorumUnavailableException ex) {
+			rethrowIfMastersHaveFailed(ex);
+		}
+	}
+
+	// without answers, this process was overloaded or paused, which is no reason to stop
+	private static void rethrowIfMastersHaveFailed(QuorumUnavailableException ex) {
+		if (!ex.getAnswers().isEmpty()) {
+			throw ex;
 		}
 	}
 

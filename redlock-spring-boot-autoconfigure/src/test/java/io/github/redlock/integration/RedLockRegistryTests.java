@@ -24,6 +24,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
+import java.util.stream.IntStream;
 
 import io.github.redlock.Lease;
 import io.github.redlock.LeaseLostException;
@@ -37,6 +38,7 @@ import io.github.redlock.RedLocked.WhenLost;
 import io.github.redlock.autoconfigure.MasterProbe;
 import io.github.redlock.autoconfigure.RedLockAutoConfiguration;
 import io.github.redlock.quorum.QuorumLocks;
+import io.github.redlock.scenarios.Wire;
 import io.github.redlock.test.EmbeddedRedLock;
 import io.github.redlock.test.RedisMaster;
 import io.github.redlock.test.RedisMasters;
@@ -92,6 +94,10 @@ class RedLockRegistryTests {
 	}
 
 	private ConfigurableApplicationContext start(String waitFor) {
+		return start(this.masters.nodes(), waitFor);
+	}
+
+	private ConfigurableApplicationContext start(String nodes, String waitFor) {
 		RedLockListener counter = new RedLockListener() {
 
 			@Override
@@ -101,8 +107,7 @@ class RedLockRegistryTests {
 
 		};
 		return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
-			.properties("redlock.nodes=" + this.masters.nodes(), "redlock.wait-for=" + waitFor,
-					"redlock.node-timeout=1s")
+			.properties("redlock.nodes=" + nodes, "redlock.wait-for=" + waitFor, "redlock.node-timeout=1s")
 			.initializers((context) -> context.getBeanFactory().registerSingleton("counter", counter))
 			.run();
 	}
@@ -278,6 +283,27 @@ class RedLockRegistryTests {
 			.withCauseInstanceOf(CannotAcquireLockException.class)
 			.withRootCauseInstanceOf(QuorumUnavailableException.class);
 		awaitNoWaiters();
+	}
+
+	@Test
+	@Tag("slow")
+	void keepsWaitingIfTheProcessIsTooBusyToAskTheMasters() {
+		try (Wire wire = new Wire(this.masters.get(0));
+				ConfigurableApplicationContext distant = start(wire.address(), "0s")) {
+			RedLockRegistry registry = new RedLockRegistry(distant.getBean(RedLockClient.class), this.registryKey, null,
+					Duration.ofMillis(20));
+			// most callers wait in the limiter for longer than an attempt or a check may
+			// take
+			wire.delayAnswers(Duration.ofMillis(200));
+			CompletableFuture<?>[] callers = IntStream.range(0, 2000)
+				.mapToObj((i) -> registry.obtain("key-" + i))
+				.map((lock) -> CompletableFuture.runAsync(() -> {
+					lock.lock();
+					lock.unlock();
+				}, Thread::startVirtualThread))
+				.toArray(CompletableFuture[]::new);
+			assertThat(CompletableFuture.allOf(callers)).succeedsWithin(Duration.ofMinutes(1));
+		}
 	}
 
 	@Test

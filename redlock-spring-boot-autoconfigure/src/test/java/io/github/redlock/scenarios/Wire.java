@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * A proxy to a master that can delay messages, and break a connection so that a request
  * arrives late.
  */
-final class Wire implements AutoCloseable {
+public final class Wire implements AutoCloseable {
 
 	private static final int BUFFER_SIZE = 1 << 16;
 
@@ -59,7 +59,7 @@ final class Wire implements AutoCloseable {
 
 	private volatile @Nullable Delayed pending;
 
-	Wire(RedisMaster master) {
+	public Wire(RedisMaster master) {
 		this.masterPort = master.port();
 		try {
 			this.listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -71,7 +71,7 @@ final class Wire implements AutoCloseable {
 		start(this::accept);
 	}
 
-	String address() {
+	public String address() {
 		return "redis://127.0.0.1:" + this.listening.getLocalPort();
 	}
 
@@ -79,7 +79,7 @@ final class Wire implements AutoCloseable {
 	 * Delay every answer of the master.
 	 * @param delay the additional delay
 	 */
-	void delayAnswers(Duration delay) {
+	public void delayAnswers(Duration delay) {
 		this.delay = delay;
 	}
 
