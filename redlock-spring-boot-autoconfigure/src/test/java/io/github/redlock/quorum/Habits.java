@@ -44,6 +44,9 @@ final class Habits {
 	/** They arrive at once, and are far more than the masters can serve in a lease. */
 	private static final int LOAD = 500;
 
+	/** A slow process needs seconds for so many callers, and sheds some of them. */
+	private static final int LARGEST_BURST = 3000;
+
 	private static final long MILLIS = SimulatedWorld.MILLIS;
 
 	/** A round trip over this distance takes longer than two usual node timeouts. */
@@ -127,10 +130,30 @@ final class Habits {
 	List<String> keys() {
 		return switch (this.setting) {
 			case FAST_MASTERS, CROWDED, CHANGING_LEASES, CALM, DISTANT -> KEYS.subList(0, 1);
-			case LOADED -> List.of("unique-" + this.uniqueKeys++);
+			case LOADED -> uniqueKey();
 			case MIXED -> this.world.chance(0.3) ? KEYS : anyKey();
 			default -> this.world.chance(0.1) ? KEYS : anyKey();
 		};
+	}
+
+	List<String> keysInBurst() {
+		return this.world.chance(0.2) ? keys() : uniqueKey();
+	}
+
+	private List<String> uniqueKey() {
+		return List.of("unique-" + this.uniqueKeys++);
+	}
+
+	int burstSize() {
+		return this.world.random.nextInt(LARGEST_BURST);
+	}
+
+	/**
+	 * Choose how slow the event loop of a process is.
+	 * @return how many times its processor time a turn takes, or zero
+	 */
+	int slowdown() {
+		return (this.setting == Setting.BACKLOGS) ? 1 + this.world.random.nextInt(8) : 0;
 	}
 
 	List<String> anyKey() {

@@ -54,6 +54,12 @@ final class Promises {
 	/** The difference between clocks over the minimum time of a lock. */
 	private static final long LARGEST_DRIFT = 2 * MILLIS;
 
+	/** How far callers must be overdue to be shed. */
+	private static final Duration SHEDDING_DELAY = Duration.ofSeconds(2);
+
+	/** How many tasks must wait behind them. */
+	private static final int SHEDDING_BACKLOG = 512;
+
 	private static final int MAX_OVERTAKINGS = 2;
 
 	/** As many as while the masters of a new installation wait for their admission. */
@@ -115,6 +121,8 @@ final class Promises {
 	private int leases;
 
 	private int refusals;
+
+	private int overdue;
 
 	private boolean falseAlarm;
 
@@ -198,7 +206,8 @@ final class Promises {
 	}
 
 	Grants grants() {
-		return new Grants(this.leases, this.rounds.size(), this.refusals, this.falseAlarm ? 1 : 0, this.world.trace());
+		return new Grants(this.leases, this.rounds.size(), this.refusals, this.overdue, this.falseAlarm ? 1 : 0,
+				this.world.trace());
 	}
 
 	private boolean hasFastMasters() {
@@ -473,8 +482,10 @@ final class Promises {
 		require(this.ends.put(lease, end) == null, "the end of a lease was reported twice (S7)");
 	}
 
-	void waited(long nanos, Duration waitFor) {
-		require(nanos <= waitFor.toNanos() + LONGEST_OVERTIME,
+	void waited(long nanos, Duration waitFor, int backlog) {
+		this.overdue += (nanos > waitFor.plus(SHEDDING_DELAY).toNanos() && backlog > SHEDDING_BACKLOG) ? 1 : 0;
+		// a process that cannot keep up does not promise the wait time
+		require(this.setting == Setting.BACKLOGS || nanos <= waitFor.toNanos() + LONGEST_OVERTIME,
 				"waited for " + nanos / MILLIS + " ms, not " + waitFor.toMillis() + " (L3)");
 		// beside a failed master, a needless quarantine can cost the quorum
 		require(this.setting != Setting.MIXED || (this.degraded && this.needlessQuarantine) || waitFor.isZero()
@@ -500,16 +511,17 @@ final class Promises {
 	 * @param rounds the number of successful rounds; the other leases were handed over
 	 * within a process
 	 * @param refusals the number of failed or cancelled acquisitions
+	 * @param overdue the number of callers that were late enough to be shed
 	 * @param falseAlarms the number of schedules in which a correct clock was blamed
 	 * @param trace a hash of the times of all events
 	 */
-	record Grants(long leases, long rounds, long refusals, long falseAlarms, long trace) {
+	record Grants(long leases, long rounds, long refusals, long overdue, long falseAlarms, long trace) {
 
-		static final Grants NONE = new Grants(0, 0, 0, 0, 0);
+		static final Grants NONE = new Grants(0, 0, 0, 0, 0, 0);
 
 		Grants plus(Grants more) {
 			return new Grants(this.leases + more.leases, this.rounds + more.rounds, this.refusals + more.refusals,
-					this.falseAlarms + more.falseAlarms, this.trace + more.trace);
+					this.overdue + more.overdue, this.falseAlarms + more.falseAlarms, this.trace + more.trace);
 		}
 
 	}

@@ -45,14 +45,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedClient implements Clocks, Timer {
 
-	private static final long NANOS_PER_TASK = 50_000;
-
 	private static final long MILLIS = SimulatedWorld.MILLIS;
 
 	/** A lock whose acquire arrived twice may remain until its lease expires. */
 	private static final Duration LONGEST_OBSTACLE = Simulation.MAX_LEASE.plusSeconds(1);
 
 	private final QuorumLocks locks;
+
+	private final EventLoop loop;
 
 	private final RoundLimiter limiter;
 
@@ -112,8 +112,6 @@ final class SimulatedClient implements Clocks, Timer {
 
 	private boolean wallClockReadLast;
 
-	private long taskNanos;
-
 	private boolean runs;
 
 	private int running;
@@ -134,8 +132,9 @@ final class SimulatedClient implements Clocks, Timer {
 					!simulation.setting().hasFaults(), bug))
 			.toList();
 		this.frozenClocks = new FrozenClocks(this.nodes);
-		Quorum right = Quorum.of(this.nodes, Habits.settings(this.distance), this,
-				new EventLoop(Runnable::run, this, this::taskClock), QuorumObserver.NONE);
+		SimulatedThread thread = new SimulatedThread(this, simulation.habits().slowdown());
+		this.loop = new EventLoop(thread, this, thread::countTask);
+		Quorum right = Quorum.of(this.nodes, Habits.settings(this.distance), this, this.loop, QuorumObserver.NONE);
 		this.limiter = right.limiter();
 		SteadyClocks clocks = (bug == PlantedBug.NO_VALIDITY_CHECK) ? new SteadyClocks(new StoppedClocks(0, 0))
 				: right.clocks();
@@ -143,12 +142,6 @@ final class SimulatedClient implements Clocks, Timer {
 				right.limiter(), right.acquisitionLogger(), right.renewalLogger(), right.releaseLogger());
 		this.locks = new QuorumLocks(quorum, "process-" + number, new Random(world.random.nextLong()), Runnable::run,
 				List.of(listener()), QuorumObserver.NONE);
-	}
-
-	// tasks take no virtual time, so no turn of the loop would otherwise run out of time
-	private long taskClock() {
-		this.taskNanos += NANOS_PER_TASK;
-		return this.taskNanos;
 	}
 
 	private int majority(@Nullable PlantedBug bug) {
@@ -241,7 +234,7 @@ final class SimulatedClient implements Clocks, Timer {
 		return scheduled;
 	}
 
-	private void after(long nanos, Runnable code) {
+	void after(long nanos, Runnable code) {
 		this.world.at(trueTime() + Math.max(1, nanos), () -> run(code));
 	}
 
@@ -446,9 +439,25 @@ final class SimulatedClient implements Clocks, Timer {
 	 * Acquire a lock once or repeatedly.
 	 */
 	void work() {
+		call(this.simulation.habits().keys(), this::next);
+	}
+
+	/**
+	 * Let many callers request a lock each at the same time, at some point in the first
+	 * half of the schedule.
+	 */
+	void scheduleBurst() {
+		Habits habits = this.simulation.habits();
+		after(this.world.between(0, Simulation.BUSY_TIME / 2), () -> {
+			for (int i = habits.burstSize(); i > 0; i--) {
+				call(habits.keysInBurst(), () -> this.running--);
+			}
+		});
+	}
+
+	private void call(List<String> keys, Runnable afterwards) {
 		this.running++;
 		Habits habits = this.simulation.habits();
-		List<String> keys = habits.keys();
 		LockOptions options = habits.options();
 		LockOptions actual = (this.bug == PlantedBug.LONG_WAIT) ? withLongerWait(options) : options;
 		this.requestTimes.put(keys, trueTime());
@@ -461,17 +470,20 @@ final class SimulatedClient implements Clocks, Timer {
 		future.whenComplete((lease, failure) -> {
 			boolean ran = this.runs;
 			this.runs = false;
-			promises().waited(trueTime() - this.pausedNanos - begun, options.waitFor());
+			promises().waited(trueTime() - this.pausedNanos - begun, options.waitFor(), this.loop.callerBacklogSize());
 			caller.stopsWaiting();
 			if (failure != null) {
 				caller.leavesAt(trueTime());
 				promises().failed(failure);
-				next();
+				afterwards.run();
 			}
 			else {
 				promises().granted(this, (HeldLease) lease);
 				long work = habits.work(options.lease());
-				after(work, () -> close(caller, (HeldLease) lease, options.atLeast()));
+				after(work, () -> {
+					close(caller, (HeldLease) lease, options.atLeast());
+					afterwards.run();
+				});
 				while (habits.changeLease()) {
 					// sometimes after the lease was closed
 					after(this.world.between(0, work + MILLIS), () -> change(lease));
@@ -522,7 +534,6 @@ final class SimulatedClient implements Clocks, Timer {
 		lease.beginClose();
 		// the lease may have expired during a pause in between
 		promises().closed(lease, (this.ahead == 0) ? valid : null);
-		next();
 	}
 
 	/**

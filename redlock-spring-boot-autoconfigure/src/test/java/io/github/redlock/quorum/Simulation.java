@@ -166,6 +166,13 @@ final class Simulation {
 		if (this.setting == Setting.ERRATIC_CLOCK) {
 			this.faults.makeClockErratic();
 		}
+		if (this.setting == Setting.BACKLOGS) {
+			this.clients.forEach(SimulatedClient::scheduleBurst);
+			// faults hit single requests, so hardly any full message would get through
+			this.clients.stream()
+				.filter((client) -> this.world.chance(0.7))
+				.forEach(SimulatedClient::makeNetworkReliable);
+		}
 		if (this.setting == Setting.MIXED) {
 			this.faults.disturbOnly(this.clients.subList(0, Math.max(1, this.clients.size() - 2)));
 			new ForeignContender(this.world, this, this.masters).work();
@@ -257,6 +264,12 @@ final class Simulation {
 
 		/** An operator breaks locks, whether or not their holders are working. */
 		BROKEN_LOCKS,
+
+		/**
+		 * The event loops are slow, and each receives a burst of callers. Releases then
+		 * run in batches, and overdue callers are shed.
+		 */
+		BACKLOGS,
 
 		/** Many callers always contend for one key, and hold it briefly. */
 		CROWDED,

@@ -104,6 +104,12 @@ class SimulationTests {
 	}
 
 	@Test
+	@Tag("slow")
+	void staysSafeWhileProcessesCannotKeepUpWithTheirCallers() {
+		assertThat(run(Setting.BACKLOGS).overdue()).isPositive();
+	}
+
+	@Test
 	void tokensStayUniqueEvenIfTheMastersClocksRunFarTooFast() {
 		run(Setting.FAST_MASTERS);
 	}
@@ -185,7 +191,7 @@ class SimulationTests {
 		return switch (setting) {
 			case USUAL, NEW_MASTERS -> usual;
 			case CROWDED, CALM, MIXED, DEGRADED -> Math.max(1, usual / 10);
-			case LOADED -> Math.max(1, usual / 30);
+			case LOADED, BACKLOGS -> Math.max(1, usual / 30);
 			case DISTANT -> Math.max(1, usual / 100);
 			default -> Math.max(1, usual / 3);
 		};
