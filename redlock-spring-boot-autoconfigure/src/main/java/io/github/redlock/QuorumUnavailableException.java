@@ -43,8 +43,8 @@ public class QuorumUnavailableException extends RedLockException {
 	}
 
 	/**
-	 * Return the answer of each master. A failed acquisition has none if the cause is in
-	 * this process, such as an overload or a pause.
+	 * Return the answer of each master. A failed acquisition has none if this process was
+	 * too overloaded to ask them, or if the lease ended before it could be returned.
 	 * @return the answers by master name, in the configured order; may be empty
 	 */
 	public Map<String, String> getAnswers() {

@@ -172,7 +172,7 @@ public class RegistryLock implements Lock {
 		}
 	}
 
-	// without answers, this process was overloaded or paused, which is no reason to stop
+	// an overloaded process has no answers, and thus no sign that the quorum is lost
 	private static void rethrowIfMastersHaveFailed(QuorumUnavailableException ex) {
 		if (!ex.getAnswers().isEmpty()) {
 			throw ex;

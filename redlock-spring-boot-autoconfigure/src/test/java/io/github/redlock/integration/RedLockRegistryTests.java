@@ -292,8 +292,7 @@ class RedLockRegistryTests {
 				ConfigurableApplicationContext distant = start(wire.address(), "0s")) {
 			RedLockRegistry registry = new RedLockRegistry(distant.getBean(RedLockClient.class), this.registryKey, null,
 					Duration.ofMillis(20));
-			// most callers wait in the limiter for longer than an attempt or a check may
-			// take
+			// most callers then wait in the limiter until their attempts time out
 			wire.delayAnswers(Duration.ofMillis(200));
 			CompletableFuture<?>[] callers = IntStream.range(0, 2000)
 				.mapToObj((i) -> registry.obtain("key-" + i))

@@ -150,7 +150,7 @@ final class Habits {
 
 	/**
 	 * Choose how slow the event loop of a process is.
-	 * @return how many times its processor time a turn takes, or zero
+	 * @return the factor by which its turns are slowed, or zero if they take no time
 	 */
 	int slowdown() {
 		return (this.setting == Setting.BACKLOGS) ? 1 + this.world.random.nextInt(8) : 0;

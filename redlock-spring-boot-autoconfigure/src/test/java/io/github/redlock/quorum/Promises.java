@@ -57,7 +57,7 @@ final class Promises {
 	/** How far callers must be overdue to be shed. */
 	private static final Duration SHEDDING_DELAY = Duration.ofSeconds(2);
 
-	/** How many tasks must wait behind them. */
+	/** How many tasks must wait for the event loop before callers are shed. */
 	private static final int SHEDDING_BACKLOG = 512;
 
 	private static final int MAX_OVERTAKINGS = 2;

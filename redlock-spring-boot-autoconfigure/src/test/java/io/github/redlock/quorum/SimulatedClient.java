@@ -133,7 +133,7 @@ final class SimulatedClient implements Clocks, Timer {
 			.toList();
 		this.frozenClocks = new FrozenClocks(this.nodes);
 		SimulatedThread thread = new SimulatedThread(this, simulation.habits().slowdown());
-		this.loop = new EventLoop(thread, this, thread::countTask);
+		this.loop = new EventLoop(thread, this, thread::chargeTask);
 		Quorum right = Quorum.of(this.nodes, Habits.settings(this.distance), this, this.loop, QuorumObserver.NONE);
 		this.limiter = right.limiter();
 		SteadyClocks clocks = (bug == PlantedBug.NO_VALIDITY_CHECK) ? new SteadyClocks(new StoppedClocks(0, 0))

@@ -41,7 +41,7 @@ final class SimulatedThread implements Executor {
 	/**
 	 * Create a thread.
 	 * @param client its process
-	 * @param slowdown how many times its processor time a turn takes, or zero
+	 * @param slowdown the factor by which turns are slowed, or zero to run them at once
 	 */
 	SimulatedThread(SimulatedClient client, int slowdown) {
 		this.client = client;
@@ -49,11 +49,11 @@ final class SimulatedThread implements Executor {
 	}
 
 	/**
-	 * Count a task. The loop reads this clock after each one, since virtual time stands
-	 * still during a turn.
+	 * Charge the processor time of a task. The loop uses this as its clock, which it
+	 * reads after each task, since virtual time stands still during a turn.
 	 * @return the processor time of all tasks so far, in nanoseconds
 	 */
-	long countTask() {
+	long chargeTask() {
 		this.processorNanos += NANOS_PER_TASK;
 		return this.processorNanos;
 	}

@@ -168,7 +168,7 @@ final class Simulation {
 		}
 		if (this.setting == Setting.BACKLOGS) {
 			this.clients.forEach(SimulatedClient::scheduleBurst);
-			// faults hit single requests, so hardly any full message would get through
+			// so many requests at once would break an unreliable connection all the time
 			this.clients.stream()
 				.filter((client) -> this.world.chance(0.7))
 				.forEach(SimulatedClient::makeNetworkReliable);
@@ -191,7 +191,8 @@ final class Simulation {
 			this.promises.requireEqualShares();
 		}
 		this.faults.end();
-		this.world.runUntil(end + BUSY_TIME, this.promises::check);
+		long settled = end + settlingTime();
+		this.world.runUntil(settled, this.promises::check);
 		if (!this.setting.hasFaults() && this.setting != Setting.LOADED && !this.degraded) {
 			this.masters.forEach(this.promises::requireEmptyQueues);
 		}
@@ -202,7 +203,7 @@ final class Simulation {
 			this.faults.failMinority();
 		}
 		this.clients.forEach(SimulatedClient::proveProgress);
-		this.world.runUntil(end + 2 * BUSY_TIME, this.promises::check);
+		this.world.runUntil(settled + BUSY_TIME, this.promises::check);
 		this.promises.require(this.clients.stream().allMatch(SimulatedClient::isIdle),
 				"an acquisition or a lease never ended (progress)");
 		this.promises.check();
@@ -215,6 +216,11 @@ final class Simulation {
 			case DISTANT -> MINUTE;
 			default -> BUSY_TIME;
 		};
+	}
+
+	// the last caller of a burst may begin two leases of work long after the busy time
+	private long settlingTime() {
+		return (this.setting == Setting.BACKLOGS) ? 3 * BUSY_TIME : BUSY_TIME;
 	}
 
 	Setting setting() {
