@@ -119,7 +119,7 @@ public class RegistryLock implements Lock {
 		}
 	}
 
-	// only an attempt with a limited wait time reports a missing quorum soon
+	// a missing quorum is reported only when a wait ends, so the default wait comes first
 	private Lease firstAttempt(@Nullable Duration ttl) throws InterruptedException {
 		try {
 			return this.registry.specify(this.key, ttl).acquire();
@@ -162,7 +162,11 @@ public class RegistryLock implements Lock {
 		}
 	}
 
-	// queues behind the waiting request, and throws if that has found no quorum
+	/**
+	 * Throw if the waiting request has found no quorum. This attempt queues behind it in
+	 * this process, and fails with the result of its last round. If that request has just
+	 * ended, this one may acquire the lock instead.
+	 */
 	private void checkQuorum() {
 		try {
 			this.registry.specify(this.key, null).tryAcquire().ifPresent(Lease::close);
@@ -172,7 +176,10 @@ public class RegistryLock implements Lock {
 		}
 	}
 
-	// an overloaded process has no answers, and thus no sign that the quorum is lost
+	/**
+	 * Rethrow a failure if the masters were asked. It then has an answer for each of
+	 * them, even a silent one. An overloaded process gives up before it asks.
+	 */
 	private static void rethrowIfMastersHaveFailed(QuorumUnavailableException ex) {
 		if (!ex.getAnswers().isEmpty()) {
 			throw ex;
