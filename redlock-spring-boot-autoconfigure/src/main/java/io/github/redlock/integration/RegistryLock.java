@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Predicate;
 
 import io.github.redlock.Lease;
 import io.github.redlock.LockBusyException;
@@ -40,7 +41,7 @@ import org.springframework.dao.CannotAcquireLockException;
  * <p>
  * All methods that acquire the lock throw a {@link CannotAcquireLockException} if there
  * is no quorum of masters. The {@code tryLock} methods also do so if this process is too
- * overloaded to ask them in time. With a
+ * overloaded to ask them in time, or if the lease ends before it is returned. With a
  * {@linkplain RedLockRegistry#setRenewalTaskScheduler renewal scheduler}, a {@code ttl}
  * does not limit how long the lock is held.
  *
@@ -109,24 +110,14 @@ public class RegistryLock implements Lock {
 	private void lockInterruptibly(@Nullable Duration ttl) throws InterruptedException {
 		Hold hold = hold();
 		if (hold == null) {
-			boolean acquired = acquire(() -> firstAttempt(ttl), ttl);
-			while (!acquired) {
-				acquired = acquire(() -> awaitTurn(ttl), ttl);
+			// only a wait that ends reports a missing quorum, so the first one is short
+			Attempt attempt = this.registry.specify(this.key, ttl)::acquire;
+			while (!acquire(attempt, ttl, RegistryLock::isWorthRetrying)) {
+				attempt = () -> awaitTurn(ttl);
 			}
 		}
 		else if (!reenter(hold, ttl)) {
 			throw new CannotAcquireLockException(lostWhileHeld());
-		}
-	}
-
-	// a missing quorum is reported only when a wait ends, so the default wait comes first
-	private Lease firstAttempt(@Nullable Duration ttl) throws InterruptedException {
-		try {
-			return this.registry.specify(this.key, ttl).acquire();
-		}
-		catch (QuorumUnavailableException ex) {
-			rethrowIfMastersHaveFailed(ex);
-			return awaitTurn(ttl);
 		}
 	}
 
@@ -172,18 +163,19 @@ public class RegistryLock implements Lock {
 			this.registry.specify(this.key, null).tryAcquire().ifPresent(Lease::close);
 		}
 		catch (QuorumUnavailableException ex) {
-			rethrowIfMastersHaveFailed(ex);
+			if (!isWorthRetrying(ex)) {
+				throw ex;
+			}
 		}
 	}
 
 	/**
-	 * Rethrow a failure if the masters were asked. It then has an answer for each of
-	 * them, even a silent one. An overloaded process gives up before it asks.
+	 * Return whether the lock was busy, or this process was overloaded or paused. If
+	 * masters have failed, the exception has an answer for each, even a silent one.
 	 */
-	private static void rethrowIfMastersHaveFailed(QuorumUnavailableException ex) {
-		if (!ex.getAnswers().isEmpty()) {
-			throw ex;
-		}
+	private static boolean isWorthRetrying(RedLockException failure) {
+		return failure instanceof LockBusyException
+				|| (failure instanceof QuorumUnavailableException unavailable && unavailable.getAnswers().isEmpty());
 	}
 
 	/**
@@ -242,7 +234,8 @@ public class RegistryLock implements Lock {
 		Hold hold = hold();
 		if (hold == null) {
 			Duration wait = waitTime.isNegative() ? Duration.ZERO : waitTime;
-			return acquire(this.registry.specify(this.key, ttl).waitFor(wait)::acquire, ttl);
+			return acquire(this.registry.specify(this.key, ttl).waitFor(wait)::acquire, ttl,
+					LockBusyException.class::isInstance);
 		}
 		if (reenter(hold, ttl)) {
 			return true;
@@ -258,17 +251,26 @@ public class RegistryLock implements Lock {
 		return "The lock on '" + this.key + "' was lost while this thread held it";
 	}
 
-	private boolean acquire(Attempt attempt, @Nullable Duration ttl) throws InterruptedException {
+	/**
+	 * Make an attempt, and let this thread hold its lease.
+	 * @param attempt acquires the lease
+	 * @param ttl the limit of the lease, or {@code null} if it has none
+	 * @param tolerated selects the failures that are not thrown
+	 * @return {@code false} after a tolerated failure
+	 * @throws InterruptedException if the thread is interrupted
+	 */
+	private boolean acquire(Attempt attempt, @Nullable Duration ttl, Predicate<RedLockException> tolerated)
+			throws InterruptedException {
 		try {
 			Hold hold = new Hold(attempt.acquire(), ttl);
 			this.registry.holds().put(holdKey(), hold);
 			hold.interruptWhenLost();
 			return true;
 		}
-		catch (LockBusyException ex) {
-			return false;
-		}
 		catch (RedLockException ex) {
+			if (tolerated.test(ex)) {
+				return false;
+			}
 			if (Thread.interrupted()) {
 				throw new InterruptedException(ex.getMessage());
 			}

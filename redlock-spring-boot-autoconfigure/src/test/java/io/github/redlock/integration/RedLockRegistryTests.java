@@ -80,6 +80,9 @@ class RedLockRegistryTests {
 
 	private final AtomicInteger busy = new AtomicInteger();
 
+	/** How many of the next leases end before they reach their callers. */
+	private final AtomicInteger leasesToLose = new AtomicInteger();
+
 	private final ConfigurableApplicationContext context;
 
 	private final RedLockRegistry registry;
@@ -98,7 +101,14 @@ class RedLockRegistryTests {
 	}
 
 	private ConfigurableApplicationContext start(String nodes, String waitFor) {
-		RedLockListener counter = new RedLockListener() {
+		RedLockListener listener = new RedLockListener() {
+
+			@Override
+			public void acquired(Lease lease) {
+				if (RedLockRegistryTests.this.leasesToLose.getAndDecrement() > 0) {
+					await().until(lease::isLost);
+				}
+			}
 
 			@Override
 			public void busy(LockBusyException failure) {
@@ -108,7 +118,7 @@ class RedLockRegistryTests {
 		};
 		return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
 			.properties("redlock.nodes=" + nodes, "redlock.wait-for=" + waitFor, "redlock.node-timeout=1s")
-			.initializers((context) -> context.getBeanFactory().registerSingleton("counter", counter))
+			.initializers((context) -> context.getBeanFactory().registerSingleton("listener", listener))
 			.run();
 	}
 
@@ -303,6 +313,27 @@ class RedLockRegistryTests {
 				.toArray(CompletableFuture[]::new);
 			assertThat(CompletableFuture.allOf(callers)).succeedsWithin(Duration.ofMinutes(1));
 		}
+	}
+
+	@Test
+	@Tag("slow")
+	void keepsWaitingIfALeaseEndsBeforeItIsReturned() {
+		this.leasesToLose.set(2);
+		RegistryLock lock = this.registry.obtain("7");
+		lock.lock(Duration.ofSeconds(2));
+		this.registry.renewLock("7", Duration.ofSeconds(20));
+		assertThat(this.leasesToLose).hasValueLessThan(0);
+		assertThat(this.other.obtain("7").tryLock()).isFalse();
+		lock.unlock();
+	}
+
+	@Test
+	void singleAttemptFailsIfItsLeaseEndsBeforeItIsReturned() {
+		this.leasesToLose.set(1);
+		assertThatExceptionOfType(CannotAcquireLockException.class)
+			.isThrownBy(() -> this.registry.obtain("7").tryLock(Duration.ZERO, Duration.ofMillis(500)))
+			.withRootCauseInstanceOf(QuorumUnavailableException.class);
+		assertThat(this.registry.holds()).isEmpty();
 	}
 
 	@Test
