@@ -106,6 +106,9 @@ enum PlantedBug {
 	/** The timeout of an acquisition includes the time in the queue. */
 	TIMEOUT_FROM_QUEUEING("L5", Setting.LOADED),
 
+	/** The limiter does not see the backlog of the event loop, so it sheds nobody. */
+	NO_SHEDDING("L3", Setting.BACKLOGS),
+
 	/** An acquisition needs the grants of all masters. */
 	QUORUM_OF_ALL("progress");
 

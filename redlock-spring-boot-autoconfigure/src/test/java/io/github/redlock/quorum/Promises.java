@@ -51,14 +51,14 @@ final class Promises {
 	/** Five rounds and the pauses between them, each of two node timeouts at most. */
 	private static final long LONGEST_OVERTIME = 9 * 2 * Simulation.SETTINGS.nodeTimeout().toNanos();
 
+	/**
+	 * A process that cannot keep up exceeds the wait time, but sheds callers to limit
+	 * that. This is a measured limit with a margin, not a promise.
+	 */
+	private static final long LONGEST_OVERTIME_IN_A_BURST = 12_000 * MILLIS;
+
 	/** The difference between clocks over the minimum time of a lock. */
 	private static final long LARGEST_DRIFT = 2 * MILLIS;
-
-	/** How far callers must be overdue to be shed. */
-	private static final Duration SHEDDING_DELAY = Duration.ofSeconds(2);
-
-	/** How many tasks must wait for the event loop before callers are shed. */
-	private static final int SHEDDING_BACKLOG = 512;
 
 	private static final int MAX_OVERTAKINGS = 2;
 
@@ -121,8 +121,6 @@ final class Promises {
 	private int leases;
 
 	private int refusals;
-
-	private int overdue;
 
 	private boolean falseAlarm;
 
@@ -206,8 +204,7 @@ final class Promises {
 	}
 
 	Grants grants() {
-		return new Grants(this.leases, this.rounds.size(), this.refusals, this.overdue, this.falseAlarm ? 1 : 0,
-				this.world.trace());
+		return new Grants(this.leases, this.rounds.size(), this.refusals, this.falseAlarm ? 1 : 0, this.world.trace());
 	}
 
 	private boolean hasFastMasters() {
@@ -482,10 +479,9 @@ final class Promises {
 		require(this.ends.put(lease, end) == null, "the end of a lease was reported twice (S7)");
 	}
 
-	void waited(long nanos, Duration waitFor, int backlog) {
-		this.overdue += (nanos > waitFor.plus(SHEDDING_DELAY).toNanos() && backlog > SHEDDING_BACKLOG) ? 1 : 0;
-		// a process that cannot keep up does not promise the wait time
-		require(this.setting == Setting.BACKLOGS || nanos <= waitFor.toNanos() + LONGEST_OVERTIME,
+	void waited(long nanos, Duration waitFor) {
+		long overtime = (this.setting == Setting.BACKLOGS) ? LONGEST_OVERTIME_IN_A_BURST : LONGEST_OVERTIME;
+		require(nanos <= waitFor.toNanos() + overtime,
 				"waited for " + nanos / MILLIS + " ms, not " + waitFor.toMillis() + " (L3)");
 		// beside a failed master, a needless quarantine can cost the quorum
 		require(this.setting != Setting.MIXED || (this.degraded && this.needlessQuarantine) || waitFor.isZero()
@@ -511,17 +507,16 @@ final class Promises {
 	 * @param rounds the number of successful rounds; the other leases were handed over
 	 * within a process
 	 * @param refusals the number of failed or cancelled acquisitions
-	 * @param overdue the number of callers that were late enough to be shed
 	 * @param falseAlarms the number of schedules in which a correct clock was blamed
 	 * @param trace a hash of the times of all events
 	 */
-	record Grants(long leases, long rounds, long refusals, long overdue, long falseAlarms, long trace) {
+	record Grants(long leases, long rounds, long refusals, long falseAlarms, long trace) {
 
-		static final Grants NONE = new Grants(0, 0, 0, 0, 0, 0);
+		static final Grants NONE = new Grants(0, 0, 0, 0, 0);
 
 		Grants plus(Grants more) {
 			return new Grants(this.leases + more.leases, this.rounds + more.rounds, this.refusals + more.refusals,
-					this.overdue + more.overdue, this.falseAlarms + more.falseAlarms, this.trace + more.trace);
+					this.falseAlarms + more.falseAlarms, this.trace + more.trace);
 		}
 
 	}

@@ -52,8 +52,6 @@ final class SimulatedClient implements Clocks, Timer {
 
 	private final QuorumLocks locks;
 
-	private final EventLoop loop;
-
 	private final RoundLimiter limiter;
 
 	private final SimulatedWorld world;
@@ -133,15 +131,21 @@ final class SimulatedClient implements Clocks, Timer {
 			.toList();
 		this.frozenClocks = new FrozenClocks(this.nodes);
 		SimulatedThread thread = new SimulatedThread(this, simulation.habits().slowdown());
-		this.loop = new EventLoop(thread, this, thread::chargeTask);
-		Quorum right = Quorum.of(this.nodes, Habits.settings(this.distance), this, this.loop, QuorumObserver.NONE);
-		this.limiter = right.limiter();
+		// the limiter of another loop sees no backlog
+		RoundLimiter blind = (bug == PlantedBug.NO_SHEDDING) ? quorumOn(thread).limiter() : null;
+		Quorum right = quorumOn(thread);
+		this.limiter = (blind != null) ? blind : right.limiter();
 		SteadyClocks clocks = (bug == PlantedBug.NO_VALIDITY_CHECK) ? new SteadyClocks(new StoppedClocks(0, 0))
 				: right.clocks();
-		Quorum quorum = new Quorum(right.masters(), majority(bug), right.settings(), clocks, right.loop(),
-				right.limiter(), right.acquisitionLogger(), right.renewalLogger(), right.releaseLogger());
+		Quorum quorum = new Quorum(right.masters(), majority(bug), right.settings(), clocks, right.loop(), this.limiter,
+				right.acquisitionLogger(), right.renewalLogger(), right.releaseLogger());
 		this.locks = new QuorumLocks(quorum, "process-" + number, new Random(world.random.nextLong()), Runnable::run,
 				List.of(listener()), QuorumObserver.NONE);
+	}
+
+	private Quorum quorumOn(SimulatedThread thread) {
+		EventLoop loop = new EventLoop(thread, this, thread::chargeTask);
+		return Quorum.of(this.nodes, Habits.settings(this.distance), this, loop, QuorumObserver.NONE);
 	}
 
 	private int majority(@Nullable PlantedBug bug) {
@@ -470,7 +474,7 @@ final class SimulatedClient implements Clocks, Timer {
 		future.whenComplete((lease, failure) -> {
 			boolean ran = this.runs;
 			this.runs = false;
-			promises().waited(trueTime() - this.pausedNanos - begun, options.waitFor(), this.loop.callerBacklogSize());
+			promises().waited(trueTime() - this.pausedNanos - begun, options.waitFor());
 			caller.stopsWaiting();
 			if (failure != null) {
 				caller.leavesAt(trueTime());
