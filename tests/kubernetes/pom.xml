@@ -16,7 +16,7 @@
 
 	<properties>
 		<test.long>true</test.long>
-		<kubernetes-client.version>27.0.1</kubernetes-client.version>
+		<kubernetes-client.version>28.0.0</kubernetes-client.version>
 	</properties>
 
 	<dependencies>
