@@ -110,7 +110,7 @@ public class RegistryLock implements Lock {
 	private void lockInterruptibly(@Nullable Duration ttl) throws InterruptedException {
 		Hold hold = hold();
 		if (hold == null) {
-			// only a wait that ends reports a missing quorum, so the first one is short
+			// only a wait that ends reports a missing quorum, so the first is limited
 			Attempt attempt = this.registry.specify(this.key, ttl)::acquire;
 			while (!acquire(attempt, ttl, RegistryLock::isWorthRetrying)) {
 				attempt = () -> awaitTurn(ttl);
@@ -170,8 +170,10 @@ public class RegistryLock implements Lock {
 	}
 
 	/**
-	 * Return whether the lock was busy, or this process was overloaded or paused. If
-	 * masters have failed, the exception has an answer for each, even a silent one.
+	 * Return whether the lock was busy, this process was too overloaded to ask, or the
+	 * lease ended before it was returned. In the last two cases, there are no
+	 * {@linkplain QuorumUnavailableException#getAnswers() answers}. After a lost round,
+	 * there is one for each master, even a silent one.
 	 */
 	private static boolean isWorthRetrying(RedLockException failure) {
 		return failure instanceof LockBusyException

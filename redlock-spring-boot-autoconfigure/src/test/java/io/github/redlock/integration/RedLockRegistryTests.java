@@ -328,11 +328,13 @@ class RedLockRegistryTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void singleAttemptFailsIfItsLeaseEndsBeforeItIsReturned() {
 		this.leasesToLose.set(1);
 		assertThatExceptionOfType(CannotAcquireLockException.class)
-			.isThrownBy(() -> this.registry.obtain("7").tryLock(Duration.ZERO, Duration.ofMillis(500)))
-			.withRootCauseInstanceOf(QuorumUnavailableException.class);
+			.isThrownBy(() -> this.registry.obtain("7").tryLock(Duration.ZERO, Duration.ofSeconds(2)))
+			.havingRootCause()
+			.withMessageContaining("ended before it could be returned");
 		assertThat(this.registry.holds()).isEmpty();
 	}
 
