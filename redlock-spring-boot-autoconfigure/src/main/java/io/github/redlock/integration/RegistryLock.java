@@ -110,7 +110,7 @@ public class RegistryLock implements Lock {
 	private void lockInterruptibly(@Nullable Duration ttl) throws InterruptedException {
 		Hold hold = hold();
 		if (hold == null) {
-			// only a wait that ends reports a missing quorum, so the first is limited
+			// the first attempt ends after redlock.wait-for, to report a missing quorum
 			Attempt attempt = this.registry.specify(this.key, ttl)::acquire;
 			while (!acquire(attempt, ttl, RegistryLock::isWorthRetrying)) {
 				attempt = () -> awaitTurn(ttl);
@@ -154,9 +154,9 @@ public class RegistryLock implements Lock {
 	}
 
 	/**
-	 * Throw if the waiting request has found no quorum. This attempt queues behind it in
-	 * this process, and fails with the result of its last round. If that request has just
-	 * ended, this one may acquire the lock instead.
+	 * Throw if the waiting request has found no quorum. A probe queues behind the request
+	 * in this process, and fails with the result of the request's last round. If the
+	 * request has just ended, the probe may acquire the lock, and releases it at once.
 	 */
 	private void checkQuorum() {
 		try {

@@ -131,7 +131,8 @@ final class SimulatedClient implements Clocks, Timer {
 			.toList();
 		this.frozenClocks = new FrozenClocks(this.nodes);
 		SimulatedThread thread = new SimulatedThread(this, simulation.habits().slowdown());
-		// the limiter of another loop sees no backlog
+		// the limiter of another loop sees no backlog; first, since the nodes take
+		// their agreed time from the last quorum that is created
 		RoundLimiter blind = (bug == PlantedBug.NO_SHEDDING) ? quorumOn(thread).limiter() : null;
 		Quorum right = quorumOn(thread);
 		this.limiter = (blind != null) ? blind : right.limiter();
