@@ -22,33 +22,80 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Thrown when too few masters answer in time, or when this process is too overloaded to
- * ask them. Whether the lock is free is then unknown.
+ * Thrown when an operation has no valid result from a majority of the masters. Usually,
+ * too few of them have answered in time; {@link #getReason()} tells the cases apart.
+ * Whether the lock is free is then unknown.
  *
  * @since 0.1.0
  */
 public class QuorumUnavailableException extends RedLockException {
 
+	private final Reason reason;
+
 	private final Map<String, String> answers;
+
+	/**
+	 * Create a new instance with the reason {@link Reason#NO_QUORUM}.
+	 * @param message the detail message, including the answer of each master
+	 * @param keys the keys of the lock
+	 * @param answers the answers by master name
+	 */
+	public QuorumUnavailableException(String message, List<String> keys, Map<String, String> answers) {
+		this(message, keys, answers, Reason.NO_QUORUM);
+	}
 
 	/**
 	 * Create a new instance.
 	 * @param message the detail message, including the answer of each master
 	 * @param keys the keys of the lock
 	 * @param answers the answers by master name
+	 * @param reason why the operation failed
 	 */
-	public QuorumUnavailableException(String message, List<String> keys, Map<String, String> answers) {
+	public QuorumUnavailableException(String message, List<String> keys, Map<String, String> answers, Reason reason) {
 		super(message, keys, null);
 		this.answers = Collections.unmodifiableMap(new LinkedHashMap<>(answers));
+		this.reason = reason;
 	}
 
 	/**
-	 * Return the answer of each master. A failed acquisition has none if this process was
-	 * too overloaded to ask them, or if the lease ended before it could be returned.
+	 * Return why the operation failed.
+	 * @return the reason
+	 */
+	public Reason getReason() {
+		return this.reason;
+	}
+
+	/**
+	 * Return the answer of each master. A failed acquisition has them only if its reason
+	 * is {@link Reason#NO_QUORUM}.
 	 * @return the answers by master name, in the configured order; may be empty
 	 */
 	public Map<String, String> getAnswers() {
 		return this.answers;
+	}
+
+	/**
+	 * Why an operation failed.
+	 */
+	public enum Reason {
+
+		/**
+		 * Too few masters voted in time, confirmed the operation, or agree on the time.
+		 */
+		NO_QUORUM,
+
+		/**
+		 * The wait time elapsed while this process was too busy to ask the masters for
+		 * the lock. It has more callers than it can serve, or slow masters hold them up.
+		 */
+		OVERLOADED,
+
+		/**
+		 * A majority granted the lock, but the lease ended before it could be returned.
+		 * For example, this process was paused, or an operator broke the lock.
+		 */
+		LEASE_ENDED
+
 	}
 
 }

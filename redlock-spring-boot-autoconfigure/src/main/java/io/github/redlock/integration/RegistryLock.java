@@ -29,6 +29,7 @@ import java.util.function.Predicate;
 import io.github.redlock.Lease;
 import io.github.redlock.LockBusyException;
 import io.github.redlock.QuorumUnavailableException;
+import io.github.redlock.QuorumUnavailableException.Reason;
 import io.github.redlock.RedLockException;
 import io.github.redlock.integration.RedLockRegistry.HoldKey;
 import org.jspecify.annotations.Nullable;
@@ -169,15 +170,12 @@ public class RegistryLock implements Lock {
 		}
 	}
 
-	/**
-	 * Return whether the lock was busy, this process was too overloaded to ask, or the
-	 * lease ended before it was returned. In the last two cases, there are no
-	 * {@linkplain QuorumUnavailableException#getAnswers() answers}. After a lost round,
-	 * there is one for each master, even a silent one.
-	 */
 	private static boolean isWorthRetrying(RedLockException failure) {
-		return failure instanceof LockBusyException
-				|| (failure instanceof QuorumUnavailableException unavailable && unavailable.getAnswers().isEmpty());
+		return switch (failure) {
+			case LockBusyException _ -> true;
+			case QuorumUnavailableException unavailable -> unavailable.getReason() != Reason.NO_QUORUM;
+			default -> false;
+		};
 	}
 
 	/**

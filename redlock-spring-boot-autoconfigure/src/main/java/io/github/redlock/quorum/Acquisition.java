@@ -176,7 +176,7 @@ final class Acquisition implements Contender.Caller {
 
 	@Override
 	public void giveUpOverloaded() {
-		fail(LockFailures.notAsked(this.keys, elapsed(), this.quorum));
+		fail(LockFailures.overloaded(this.keys, elapsed(), this.quorum));
 	}
 
 	void giveUpBehindOthers() {

@@ -141,7 +141,7 @@ final class LeaseDelivery {
 			// the listeners may have taken longer than the lease
 			if (!delivered || !lease.isValid()) {
 				throw this.notifier.isShutDown() ? LockFailures.shutDown(lease.keys())
-						: LockFailures.expired(lease.keys());
+						: LockFailures.leaseEnded(lease.keys());
 			}
 		}
 		catch (RuntimeException | Error ex) {

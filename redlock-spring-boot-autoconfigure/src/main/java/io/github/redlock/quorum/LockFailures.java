@@ -24,6 +24,7 @@ import io.github.redlock.Lease;
 import io.github.redlock.LeaseLostException;
 import io.github.redlock.LockBusyException;
 import io.github.redlock.QuorumUnavailableException;
+import io.github.redlock.QuorumUnavailableException.Reason;
 import io.github.redlock.RedLockException;
 import io.github.redlock.quorum.master.AcquireReply.Busy;
 import io.github.redlock.quorum.round.LostRound;
@@ -89,7 +90,7 @@ final class LockFailures {
 	private static QuorumUnavailableException unavailable(List<String> keys, LostRound lost, String tried,
 			Quorum quorum) {
 		String required = quorum.majority() + " of " + quorum.size();
-		String reason = switch (lost.verdict()) {
+		String problem = switch (lost.verdict()) {
 			case TOO_LATE -> "The lock on " + KeyLists.abbreviate(keys) + " was granted too late: the lease of "
 					+ lost.request().lease() + " had almost expired";
 			case UNCONFIRMED -> "The fencing token for the lock on " + KeyLists.abbreviate(keys)
@@ -99,7 +100,7 @@ final class LockFailures {
 			default ->
 				"No quorum for the lock on " + KeyLists.abbreviate(keys) + ": " + required + " masters must grant it";
 		};
-		return new QuorumUnavailableException(reason + "; gave up " + tried + " " + lost.replies().describe("granted"),
+		return new QuorumUnavailableException(problem + "; gave up " + tried + " " + lost.replies().describe("granted"),
 				keys, lost.replies().answers("granted"));
 	}
 
@@ -128,18 +129,18 @@ final class LockFailures {
 				keys);
 	}
 
-	static QuorumUnavailableException notAsked(List<String> keys, Duration waited, Quorum quorum) {
+	static QuorumUnavailableException overloaded(List<String> keys, Duration waited, Quorum quorum) {
 		return new QuorumUnavailableException(
 				"The masters could not be asked for the lock on %s within %d ms: %d acquisitions of this process are waiting for them; its event loop has a backlog of %d tasks"
 					.formatted(KeyLists.abbreviate(keys), waited.toMillis(), quorum.limiter().waiting(),
 							quorum.loop().callerBacklogSize()),
-				keys, Map.of());
+				keys, Map.of(), Reason.OVERLOADED);
 	}
 
-	static QuorumUnavailableException expired(List<String> keys) {
+	static QuorumUnavailableException leaseEnded(List<String> keys) {
 		return new QuorumUnavailableException("The lock on " + KeyLists.abbreviate(keys)
 				+ " was granted, but the lease ended before it could be returned: the process was paused, or the lock was broken",
-				keys, Map.of());
+				keys, Map.of(), Reason.LEASE_ENDED);
 	}
 
 	static QuorumUnavailableException notRenewed(Lease lease, Quorum quorum) {

@@ -78,7 +78,7 @@ public class RedLockLockProvider implements ExtensibleLockProvider {
 					throw new QuorumUnavailableException(
 							"The job '%s' cannot run, since no lock could be acquired for %d s; last attempt: %s"
 								.formatted(configuration.getName(), WAIT_FOR_QUORUM.toSeconds(), ex.getMessage()),
-							ex.getKeys(), ex.getAnswers());
+							ex.getKeys(), ex.getAnswers(), ex.getReason());
 				}
 				if (!pause()) {
 					throw ex;

@@ -30,6 +30,7 @@ import io.github.redlock.Lease;
 import io.github.redlock.LeaseLostException;
 import io.github.redlock.LockBusyException;
 import io.github.redlock.QuorumUnavailableException;
+import io.github.redlock.QuorumUnavailableException.Reason;
 import io.github.redlock.RedLockClient;
 import io.github.redlock.RedLockClient.LockSpec;
 import io.github.redlock.RedLockListener;
@@ -334,7 +335,8 @@ class RedLockRegistryTests {
 		assertThatExceptionOfType(CannotAcquireLockException.class)
 			.isThrownBy(() -> this.registry.obtain("7").tryLock(Duration.ZERO, Duration.ofSeconds(2)))
 			.havingRootCause()
-			.withMessageContaining("ended before it could be returned");
+			.withMessageContaining("ended before it could be returned")
+			.hasFieldOrPropertyWithValue("reason", Reason.LEASE_ENDED);
 		assertThat(this.registry.holds()).isEmpty();
 	}
 

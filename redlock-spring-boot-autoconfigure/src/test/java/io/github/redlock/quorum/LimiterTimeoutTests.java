@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import io.github.redlock.Lease;
 import io.github.redlock.LockBusyException;
 import io.github.redlock.QuorumUnavailableException;
+import io.github.redlock.QuorumUnavailableException.Reason;
 import org.assertj.core.api.ThrowableAssertAlternative;
 import org.junit.jupiter.api.Test;
 
@@ -48,7 +49,8 @@ class LimiterTimeoutTests {
 		QuorumLocks locks = this.world.process();
 		this.world.exhaustLimiter(locks);
 		assertThatFailure(locks.acquireAsync(KEY, BRIEFLY)).isInstanceOf(QuorumUnavailableException.class)
-			.withMessageStartingWith(NOT_ASKED);
+			.withMessageStartingWith(NOT_ASKED)
+			.hasFieldOrPropertyWithValue("reason", Reason.OVERLOADED);
 		assertThat(this.world.requests()).isZero();
 	}
 
@@ -66,7 +68,8 @@ class LimiterTimeoutTests {
 		this.world.run(Duration.ofMillis(1));
 		holder.closeAsync();
 		assertThatFailure(acquireJustBeforeOverload()).isInstanceOf(QuorumUnavailableException.class)
-			.withMessageStartingWith(NOT_ASKED);
+			.withMessageStartingWith(NOT_ASKED)
+			.hasFieldOrPropertyWithValue("reason", Reason.OVERLOADED);
 	}
 
 	@Test
@@ -82,7 +85,8 @@ class LimiterTimeoutTests {
 	void reportsTheOutageThatTheLastRoundHasFound() {
 		this.world.slowDownMaster(Duration.ofMinutes(1));
 		assertThatFailure(acquireJustBeforeOverload()).isInstanceOf(QuorumUnavailableException.class)
-			.withMessageStartingWith("No quorum");
+			.withMessageStartingWith("No quorum")
+			.hasFieldOrPropertyWithValue("reason", Reason.NO_QUORUM);
 	}
 
 	private CompletableFuture<Lease> acquireJustBeforeOverload() {

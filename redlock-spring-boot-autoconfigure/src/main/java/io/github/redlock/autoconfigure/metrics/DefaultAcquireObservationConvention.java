@@ -22,6 +22,7 @@ import java.util.concurrent.CancellationException;
 import io.github.redlock.Lease;
 import io.github.redlock.LockBusyException;
 import io.github.redlock.QuorumUnavailableException;
+import io.github.redlock.QuorumUnavailableException.Reason;
 import io.micrometer.common.KeyValue;
 import io.micrometer.common.KeyValues;
 
@@ -66,7 +67,7 @@ public class DefaultAcquireObservationConvention implements AcquireObservationCo
 		return switch (context.getError()) {
 			case null -> KeyValue.NONE_VALUE;
 			case LockBusyException _ -> "busy";
-			case QuorumUnavailableException _ -> "no_quorum";
+			case QuorumUnavailableException ex -> (ex.getReason() == Reason.OVERLOADED) ? "overloaded" : "no_quorum";
 			case CancellationException _ -> "cancelled";
 			default -> "failed";
 		};

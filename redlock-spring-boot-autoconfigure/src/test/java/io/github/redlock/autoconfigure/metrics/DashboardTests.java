@@ -66,7 +66,8 @@ class DashboardTests {
 			LABEL.matcher((metric.group(2) != null) ? metric.group(2) : "")
 				.results()
 				.filter((label) -> !label.group(1).equals("job"))
-				.map((label) -> label.group(1) + "=\"" + (label.group(2).startsWith("$") ? "" : label.group(2)))
+				.flatMap((label) -> Stream.of(label.group(2).split("\\|"))
+					.map((value) -> label.group(1) + "=\"" + (value.startsWith("$") ? "" : value)))
 				.forEach((label) -> assertThat(samples).as(metric.group()).anyMatch((line) -> line.contains(label)));
 		});
 	}
@@ -84,24 +85,24 @@ class DashboardTests {
 		PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 		ObservationRegistry observations = ObservationRegistry.create();
 		observations.observationConfig().observationHandler(DefaultMeterObservationHandler.builder(meters).build());
-		new ApplicationContextRunner()
+		ApplicationContextRunner runner = new ApplicationContextRunner()
 			.withConfiguration(
 					AutoConfigurations.of(RedLockAutoConfiguration.class, RedLockObservationAutoConfiguration.class))
 			.withBean(PrometheusMeterRegistry.class, () -> meters)
-			.withBean(ObservationRegistry.class, () -> observations)
-			.withPropertyValues("redlock.nodes=" + masters.nodes())
-			.run((context) -> {
-				RedLockClient redLock = context.getBean(RedLockClient.class);
-				Lease lease = redLock.lock("a").lease(Duration.ofMillis(1500)).acquire();
-				await().untilAsserted(() -> assertThat(meters.scrape()).contains("redlock_hold_renewed_total"));
-				masters.get(0).kill();
-				masters.get(1).kill();
-				await().until(() -> !lease.isValid());
-				redLock.lock("b").waitFor(Duration.ZERO).acquireAsync().exceptionally((failure) -> lease).join();
-				await().untilAsserted(() -> assertThat(meters.scrape()).contains("outcome=\"lost\"")
-					.contains("outcome=\"no_quorum\"")
-					.contains("outcome=\"failed\""));
-			});
+			.withBean(ObservationRegistry.class, () -> observations);
+		Overload.run(runner, masters.get(0), (_, _) -> assertThat(meters.scrape()).contains("outcome=\"overloaded\""));
+		runner.withPropertyValues("redlock.nodes=" + masters.nodes()).run((context) -> {
+			RedLockClient redLock = context.getBean(RedLockClient.class);
+			Lease lease = redLock.lock("a").lease(Duration.ofMillis(1500)).acquire();
+			await().untilAsserted(() -> assertThat(meters.scrape()).contains("redlock_hold_renewed_total"));
+			masters.get(0).kill();
+			masters.get(1).kill();
+			await().until(() -> !lease.isValid());
+			redLock.lock("b").waitFor(Duration.ZERO).acquireAsync().exceptionally((failure) -> lease).join();
+			await().untilAsserted(() -> assertThat(meters.scrape()).contains("outcome=\"lost\"")
+				.contains("outcome=\"no_quorum\"")
+				.contains("outcome=\"failed\""));
+		});
 		masters.heal();
 		return meters.scrape();
 	}

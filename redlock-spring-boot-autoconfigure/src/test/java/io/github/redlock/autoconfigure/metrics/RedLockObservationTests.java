@@ -145,6 +145,15 @@ class RedLockObservationTests {
 	}
 
 	@Test
+	void distinguishesAnOverloadFromAMissingQuorum() {
+		Overload
+			.run(this.runner, this.masters.get(0),
+					(context, refused) -> assertThat(
+							count(context.getBean(MeterRegistry.class), "redlock.acquire", "none", "overloaded"))
+						.isEqualTo(refused));
+	}
+
+	@Test
 	void measuresCancelledAndInterruptedCallersOnce() {
 		this.runner.run((context) -> {
 			RedLockClient redLock = context.getBean(RedLockClient.class);
