@@ -80,7 +80,9 @@ public class QuorumUnavailableException extends RedLockException {
 	public enum Reason {
 
 		/**
-		 * Too few masters voted in time, confirmed the operation, or agree on the time.
+		 * Too few masters voted in time, confirmed the operation, or agree on the time. A
+		 * pause of this process during the operation can have the same effect, as can a
+		 * backlog of requests to the masters.
 		 */
 		NO_QUORUM,
 

@@ -147,8 +147,8 @@ public interface RedLockClient {
 		 * @param task the task
 		 * @throws LockBusyException if the lock is still held or reserved elsewhere after
 		 * the maximum wait time
-		 * @throws QuorumUnavailableException if too few masters answered, or this process
-		 * was too overloaded to ask them
+		 * @throws QuorumUnavailableException if too few masters answered, this process
+		 * was too overloaded to ask them, or the lease ended before it could be returned
 		 * @throws LeaseLostException if the lease was lost before the task ended; added
 		 * as a suppressed exception if the task itself failed
 		 * @throws RedLockException if the calling thread was interrupted while waiting
@@ -164,8 +164,8 @@ public interface RedLockClient {
 		 * @return the result of the task
 		 * @throws LockBusyException if the lock is still held or reserved elsewhere after
 		 * the maximum wait time
-		 * @throws QuorumUnavailableException if too few masters answered, or this process
-		 * was too overloaded to ask them
+		 * @throws QuorumUnavailableException if too few masters answered, this process
+		 * was too overloaded to ask them, or the lease ended before it could be returned
 		 * @throws LeaseLostException if the lease was lost before the task ended; added
 		 * as a suppressed exception if the task itself failed
 		 * @throws RedLockException if the calling thread was interrupted while waiting
@@ -201,8 +201,8 @@ public interface RedLockClient {
 		 * @return a valid lease
 		 * @throws LockBusyException if the lock is still held or reserved elsewhere after
 		 * the maximum wait time
-		 * @throws QuorumUnavailableException if too few masters answered, or this process
-		 * was too overloaded to ask them
+		 * @throws QuorumUnavailableException if too few masters answered, this process
+		 * was too overloaded to ask them, or the lease ended before it could be returned
 		 * @throws RedLockException if the calling thread was interrupted; its interrupt
 		 * flag stays set
 		 */
@@ -212,8 +212,8 @@ public interface RedLockClient {
 		 * Acquire the lock unless it is held or reserved elsewhere. Does not wait for the
 		 * lock unless {@link #waitFor(Duration)} was called.
 		 * @return a valid lease, or empty if the lock is held or reserved elsewhere
-		 * @throws QuorumUnavailableException if too few masters answered, or this process
-		 * was too overloaded to ask them
+		 * @throws QuorumUnavailableException if too few masters answered, this process
+		 * was too overloaded to ask them, or the lease ended before it could be returned
 		 * @throws RedLockException if the calling thread was interrupted; its interrupt
 		 * flag stays set
 		 */

@@ -112,9 +112,10 @@ public class RegistryLock implements Lock {
 		Hold hold = hold();
 		if (hold == null) {
 			// the first attempt ends after redlock.wait-for, to report a missing quorum
-			Attempt attempt = this.registry.specify(this.key, ttl)::acquire;
-			while (!acquire(attempt, ttl, RegistryLock::isWorthRetrying)) {
-				attempt = () -> awaitTurn(ttl);
+			boolean acquired = acquire(this.registry.specify(this.key, ttl)::acquire, ttl,
+					RegistryLock::isWorthRetrying);
+			while (!acquired) {
+				acquired = acquire(() -> awaitTurn(ttl), ttl, RegistryLock::isWorthRetrying);
 			}
 		}
 		else if (!reenter(hold, ttl)) {
@@ -156,7 +157,7 @@ public class RegistryLock implements Lock {
 
 	/**
 	 * Throw if the waiting request has found no quorum. A probe queues behind the request
-	 * in this process, and fails with the result of the request's last round. If the
+	 * in this process, and fails with the result of the first caller there. If the
 	 * request has just ended, the probe may acquire the lock, and releases it at once.
 	 */
 	private void checkQuorum() {

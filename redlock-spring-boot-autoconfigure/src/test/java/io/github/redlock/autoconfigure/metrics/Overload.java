@@ -19,6 +19,7 @@ package io.github.redlock.autoconfigure.metrics;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.IntStream;
 
@@ -34,8 +35,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Runs an application with more callers than it can serve. Its master answers slowly, but
- * in time.
+ * Runs an application with more callers than it can serve. Its master is slow, but grants
+ * locks.
  */
 final class Overload {
 
@@ -64,6 +65,7 @@ final class Overload {
 			.map((call) -> call.thenAccept(Lease::closeAsync))
 			.toList();
 		await().atMost(Duration.ofMinutes(1)).until(() -> calls.stream().allMatch(CompletableFuture::isDone));
+		assertThat(calls).anyMatch((call) -> call.state() == Future.State.SUCCESS);
 		return calls.stream()
 			.filter(CompletableFuture::isCompletedExceptionally)
 			.filter((call) -> call.exceptionNow().getMessage().startsWith("The masters could not be asked"))
