@@ -51,8 +51,10 @@ final class Overload {
 		try (Wire wire = new Wire(master)) {
 			runner.withPropertyValues("redlock.nodes=" + wire.address(), "redlock.node-timeout=500ms")
 				.run((context) -> {
+					RedLockClient redLock = context.getBean(RedLockClient.class);
+					redLock.lock("warm-up").waitFor(Duration.ofSeconds(30)).acquire().close();
 					wire.delayAnswers(Duration.ofMillis(200));
-					long refused = burst(context.getBean(RedLockClient.class));
+					long refused = burst(redLock);
 					assertThat(refused).isPositive();
 					action.accept(context, refused);
 				});
