@@ -18,18 +18,12 @@ package io.github.redlock.integration;
 
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
-import java.util.function.Predicate;
 
 import io.github.redlock.Lease;
 import io.github.redlock.LockBusyException;
-import io.github.redlock.QuorumUnavailableException;
-import io.github.redlock.QuorumUnavailableException.Reason;
 import io.github.redlock.RedLockException;
 import io.github.redlock.integration.RedLockRegistry.HoldKey;
 import org.jspecify.annotations.Nullable;
@@ -42,15 +36,14 @@ import org.springframework.dao.CannotAcquireLockException;
  * <p>
  * All methods that acquire the lock throw a {@link CannotAcquireLockException} if there
  * is no quorum of masters. The {@code tryLock} methods also do so if this process is too
- * overloaded to ask them in time, or if the lease ends before it is returned. With a
+ * overloaded to ask them in time, or if the lease ends before it is returned. The others
+ * do so only if leases keep ending that way. With a
  * {@linkplain RedLockRegistry#setRenewalTaskScheduler renewal scheduler}, a {@code ttl}
  * does not limit how long the lock is held.
  *
  * @since 0.1.0
  */
 public class RegistryLock implements Lock {
-
-	private static final Duration LONGEST_WAIT = Duration.ofDays(365);
 
 	private final RedLockRegistry registry;
 
@@ -63,8 +56,8 @@ public class RegistryLock implements Lock {
 
 	/**
 	 * Wait for the lock.
-	 * @throws CannotAcquireLockException if there is no quorum of masters, or if this
-	 * thread held the lock and has lost it
+	 * @throws CannotAcquireLockException if there is no quorum of masters, if leases keep
+	 * ending before they are returned, or if this thread held the lock and has lost it
 	 */
 	@Override
 	public void lock() {
@@ -74,8 +67,8 @@ public class RegistryLock implements Lock {
 	/**
 	 * Wait for the lock, and hold it for a limited time.
 	 * @param ttl how long the lock is held unless it is renewed
-	 * @throws CannotAcquireLockException if there is no quorum of masters, or if this
-	 * thread held the lock and has lost it
+	 * @throws CannotAcquireLockException if there is no quorum of masters, if leases keep
+	 * ending before they are returned, or if this thread held the lock and has lost it
 	 * @throws IllegalArgumentException if {@code ttl} is less than 3 ms
 	 */
 	public void lock(Duration ttl) {
@@ -111,72 +104,11 @@ public class RegistryLock implements Lock {
 	private void lockInterruptibly(@Nullable Duration ttl) throws InterruptedException {
 		Hold hold = hold();
 		if (hold == null) {
-			// the first attempt ends after redlock.wait-for, to report a missing quorum
-			boolean acquired = acquire(this.registry.specify(this.key, ttl)::acquire, ttl,
-					RegistryLock::isWorthRetrying);
-			while (!acquired) {
-				acquired = acquire(() -> awaitTurn(ttl), ttl, RegistryLock::isWorthRetrying);
-			}
+			acquire(new UnlimitedWait(this.registry, this.key, ttl)::acquire, ttl);
 		}
 		else if (!reenter(hold, ttl)) {
 			throw new CannotAcquireLockException(lostWhileHeld());
 		}
-	}
-
-	/**
-	 * Wait with a single request, since each new one would join the end of the queue.
-	 * @param ttl how long to hold the lock, or {@code null} for no limit
-	 * @return the lease
-	 * @throws InterruptedException if the thread is interrupted
-	 */
-	private Lease awaitTurn(@Nullable Duration ttl) throws InterruptedException {
-		CompletableFuture<Lease> request = this.registry.specify(this.key, ttl).waitFor(LONGEST_WAIT).acquireAsync();
-		try {
-			return awaitWhileThereIsAQuorum(request);
-		}
-		catch (InterruptedException | RuntimeException | Error ex) {
-			request.cancel(false);
-			request.thenAccept(Lease::closeAsync);
-			throw ex;
-		}
-	}
-
-	private Lease awaitWhileThereIsAQuorum(CompletableFuture<Lease> request) throws InterruptedException {
-		while (true) {
-			try {
-				return request.get(this.registry.quorumCheckInterval().toNanos(), TimeUnit.NANOSECONDS);
-			}
-			catch (TimeoutException ex) {
-				checkQuorum();
-			}
-			catch (ExecutionException ex) {
-				throw (ex.getCause() instanceof RedLockException failure) ? failure : cannotAcquire(ex);
-			}
-		}
-	}
-
-	/**
-	 * Throw if the waiting request has found no quorum. A probe queues behind the request
-	 * in this process, and fails with the result of the first caller there. If the
-	 * request has just ended, the probe may acquire the lock, and releases it at once.
-	 */
-	private void checkQuorum() {
-		try {
-			this.registry.specify(this.key, null).tryAcquire().ifPresent(Lease::close);
-		}
-		catch (QuorumUnavailableException ex) {
-			if (!isWorthRetrying(ex)) {
-				throw ex;
-			}
-		}
-	}
-
-	private static boolean isWorthRetrying(RedLockException failure) {
-		return switch (failure) {
-			case LockBusyException _ -> true;
-			case QuorumUnavailableException unavailable -> unavailable.getReason() != Reason.NO_QUORUM;
-			default -> false;
-		};
 	}
 
 	/**
@@ -235,8 +167,7 @@ public class RegistryLock implements Lock {
 		Hold hold = hold();
 		if (hold == null) {
 			Duration wait = waitTime.isNegative() ? Duration.ZERO : waitTime;
-			return acquire(this.registry.specify(this.key, ttl).waitFor(wait)::acquire, ttl,
-					LockBusyException.class::isInstance);
+			return acquire(this.registry.specify(this.key, ttl).waitFor(wait)::acquire, ttl);
 		}
 		if (reenter(hold, ttl)) {
 			return true;
@@ -256,31 +187,31 @@ public class RegistryLock implements Lock {
 	 * Make an attempt, and let this thread hold its lease.
 	 * @param attempt acquires the lease
 	 * @param ttl the limit of the lease, or {@code null} if it has none
-	 * @param tolerated selects the failures that are not thrown
-	 * @return {@code false} after a tolerated failure
+	 * @return {@code false} if the lock is held elsewhere
 	 * @throws InterruptedException if the thread is interrupted
 	 */
-	private boolean acquire(Attempt attempt, @Nullable Duration ttl, Predicate<RedLockException> tolerated)
-			throws InterruptedException {
+	private boolean acquire(Attempt attempt, @Nullable Duration ttl) throws InterruptedException {
 		try {
 			Hold hold = new Hold(attempt.acquire(), ttl);
 			this.registry.holds().put(holdKey(), hold);
 			hold.interruptWhenLost();
 			return true;
 		}
+		catch (LockBusyException ex) {
+			return false;
+		}
 		catch (RedLockException ex) {
-			if (tolerated.test(ex)) {
-				return false;
-			}
+			// the client reports an interrupt with this exception, and leaves the flag
+			// set
 			if (Thread.interrupted()) {
 				throw new InterruptedException(ex.getMessage());
 			}
-			throw cannotAcquire(ex);
+			throw cannotAcquire(this.key, ex);
 		}
 	}
 
-	private CannotAcquireLockException cannotAcquire(Exception cause) {
-		return new CannotAcquireLockException("The lock on '" + this.key + "' cannot be acquired", cause);
+	static CannotAcquireLockException cannotAcquire(String key, Exception cause) {
+		return new CannotAcquireLockException("The lock on '" + key + "' cannot be acquired", cause);
 	}
 
 	/**
