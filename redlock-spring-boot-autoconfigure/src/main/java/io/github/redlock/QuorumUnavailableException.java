@@ -66,8 +66,8 @@ public class QuorumUnavailableException extends RedLockException {
 	}
 
 	/**
-	 * Return the answer of each master. A failed acquisition has them only if its reason
-	 * is {@link Reason#NO_QUORUM}.
+	 * Return the answer of each master. A failed acquisition has them if the message
+	 * lists them, and always for {@link Reason#NO_QUORUM}.
 	 * @return the answers by master name, in the configured order; may be empty
 	 */
 	public Map<String, String> getAnswers() {
@@ -81,8 +81,7 @@ public class QuorumUnavailableException extends RedLockException {
 
 		/**
 		 * Too few masters voted in time, confirmed the operation, or agree on the time. A
-		 * pause of this process during the operation can have the same effect, as can a
-		 * backlog of requests to the masters.
+		 * backlog of requests to the masters can have the same effect.
 		 */
 		NO_QUORUM,
 
@@ -94,7 +93,8 @@ public class QuorumUnavailableException extends RedLockException {
 
 		/**
 		 * A majority granted the lock, but the lease ended before it could be returned.
-		 * For example, this process was paused, or an operator broke the lock.
+		 * This process was paused, the lease is too short for the round trips to the
+		 * masters, or an operator broke the lock.
 		 */
 		LEASE_ENDED
 

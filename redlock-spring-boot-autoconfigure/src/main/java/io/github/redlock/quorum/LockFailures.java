@@ -100,8 +100,9 @@ final class LockFailures {
 			default ->
 				"No quorum for the lock on " + KeyLists.abbreviate(keys) + ": " + required + " masters must grant it";
 		};
+		Reason reason = (lost.verdict() == Verdict.TOO_LATE) ? Reason.LEASE_ENDED : Reason.NO_QUORUM;
 		return new QuorumUnavailableException(problem + "; gave up " + tried + " " + lost.replies().describe("granted"),
-				keys, lost.replies().answers("granted"));
+				keys, lost.replies().answers("granted"), reason);
 	}
 
 	/**

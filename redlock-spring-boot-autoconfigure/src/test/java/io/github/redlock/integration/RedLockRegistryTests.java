@@ -330,6 +330,36 @@ class RedLockRegistryTests {
 
 	@Test
 	@Tag("slow")
+	void stopsWaitingIfOneLeaseAfterAnotherEndsBeforeItIsReturned() {
+		this.leasesToLose.set(4);
+		assertThatExceptionOfType(CannotAcquireLockException.class)
+			.isThrownBy(() -> this.registry.obtain("7").lock(Duration.ofSeconds(1)))
+			.havingRootCause()
+			.hasFieldOrPropertyWithValue("reason", Reason.LEASE_ENDED);
+		assertThat(this.leasesToLose).hasValue(1);
+		assertThat(this.registry.holds()).isEmpty();
+	}
+
+	@Test
+	@Tag("slow")
+	void stopsWaitingIfTheMastersAreSlowerThanTheLease() {
+		try (Wire wire = new Wire(this.masters.get(0));
+				ConfigurableApplicationContext distant = start(wire.address(), "0s")) {
+			RegistryLock lock = new RedLockRegistry(distant.getBean(RedLockClient.class), this.registryKey, null,
+					Duration.ofMillis(500))
+				.obtain("7");
+			wire.delayAnswers(Duration.ofMillis(300));
+			assertThat(CompletableFuture.runAsync(() -> lock.lock(Duration.ofMillis(250)), Thread::startVirtualThread))
+				.failsWithin(Duration.ofSeconds(20))
+				.withThrowableThat()
+				.withCauseInstanceOf(CannotAcquireLockException.class)
+				.havingRootCause()
+				.hasFieldOrPropertyWithValue("reason", Reason.LEASE_ENDED);
+		}
+	}
+
+	@Test
+	@Tag("slow")
 	void singleAttemptFailsIfItsLeaseEndsBeforeItIsReturned() {
 		this.leasesToLose.set(1);
 		assertThatExceptionOfType(CannotAcquireLockException.class)

@@ -23,10 +23,17 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 import io.github.redlock.Lease;
+import io.github.redlock.LockBusyException;
+import io.github.redlock.QuorumUnavailableException.Reason;
+import io.github.redlock.quorum.master.MasterStatus;
+import io.github.redlock.quorum.master.MasterStatus.Condition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -74,8 +81,7 @@ class PauseTests {
 			PausedWorld world = new PausedWorld();
 			QuorumLocks locks = world.process();
 			world.pauseAt(read, PausedWorld.LEASE);
-			LockOptions once = new LockOptions(PausedWorld.LEASE, Duration.ZERO);
-			CompletableFuture<Lease> acquired = locks.acquireAsync(List.of("a"), once);
+			CompletableFuture<Lease> acquired = acquireOnce(locks);
 			world.run(Duration.ofMillis(100));
 			if (acquired.isCompletedExceptionally()) {
 				failures.add(acquired.handle((lease, failure) -> failure.getMessage()).join());
@@ -89,13 +95,71 @@ class PauseTests {
 	}
 
 	@Test
+	void pauseWithinTheLeaseFailsNoCall() {
+		assertThat(failuresAfterAPause(Duration.ofSeconds(2), PauseTests::acquireOnce)).isEmpty();
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "PT10S", "PT10M" })
+	void pauseBeyondTheLeaseIsNotReportedAsAMissingQuorum(Duration pause) {
+		List<Throwable> failures = failuresAfterAPause(pause, PauseTests::acquireOnce);
+		failures.addAll(failuresAfterAPause(pause, PauseTests::acquireBehindAnother));
+		assertThat(failures).filteredOn((failure) -> !(failure instanceof LockBusyException))
+			.isNotEmpty()
+			.allSatisfy((failure) -> assertThat(failure).hasFieldOrPropertyWithValue("reason", Reason.LEASE_ENDED));
+	}
+
+	@Test
+	void pauseFailsNoInspection() {
+		assertThat(failuresAfterAPause(Duration.ofMinutes(1), (locks) -> locks.inspect("a"))).isEmpty();
+	}
+
+	@Test
+	void pauseMakesNoMasterLookUnhealthy() {
+		assertThat(failuresAfterAPause(Duration.ofMinutes(1), (locks) -> locks.checkMasters()
+			.thenAccept(
+					(statuses) -> assertThat(statuses).extracting(MasterStatus::condition).containsOnly(Condition.UP))))
+			.isEmpty();
+	}
+
+	private static CompletableFuture<Lease> acquireOnce(QuorumLocks locks) {
+		return locks.acquireAsync(List.of("a"), new LockOptions(PausedWorld.LEASE, Duration.ZERO));
+	}
+
+	private static CompletableFuture<Lease> acquireBehindAnother(QuorumLocks locks) {
+		locks.acquireAsync(List.of("a"), new LockOptions(PausedWorld.LEASE, Duration.ofHours(1)))
+			.thenAccept(Lease::closeAsync);
+		return acquireOnce(locks);
+	}
+
+	/**
+	 * Make a call on three healthy masters, with a pause at each reading in turn.
+	 */
+	private static List<Throwable> failuresAfterAPause(Duration pause,
+			Function<QuorumLocks, CompletableFuture<?>> call) {
+		List<Throwable> failures = new ArrayList<>();
+		for (long read = 1; read <= 100; read++) {
+			PausedWorld world = new PausedWorld();
+			world.addFastMasters();
+			QuorumLocks locks = world.process();
+			world.pauseAt(read, pause);
+			CompletableFuture<?> result = call.apply(locks);
+			world.run(Duration.ofSeconds(1));
+			assertThat(result).isDone();
+			if (result.isCompletedExceptionally()) {
+				failures.add(result.exceptionNow());
+			}
+		}
+		return failures;
+	}
+
+	@Test
 	void copiesOfARunningProcessDoNotHoldTheSameLock() {
 		PausedWorld world = new PausedWorld();
 		List<QuorumLocks> copies = List.of(world.process(1), world.process(1));
 		world.run(Duration.ofSeconds(2));
-		LockOptions once = new LockOptions(PausedWorld.LEASE, Duration.ZERO);
 		List<CompletableFuture<Lease>> acquired = copies.stream().map((copy) -> {
-			CompletableFuture<Lease> lease = copy.acquireAsync(List.of("a"), once);
+			CompletableFuture<Lease> lease = acquireOnce(copy);
 			world.run(Duration.ofMillis(100));
 			return lease;
 		}).toList();

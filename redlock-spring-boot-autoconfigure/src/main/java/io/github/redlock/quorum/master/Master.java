@@ -48,7 +48,7 @@ public final class Master implements MasterChannel.Listener {
 	public static final Consumer<Answer> IGNORED = (answer) -> {
 	};
 
-	/** For requests that concern the master itself. They are outdated after a second. */
+	/** For requests that concern the master itself. They may wait for a second. */
 	static final LockRequest NO_LOCK = new LockRequest(List.of("checkup"), "", Duration.ofSeconds(1));
 
 	private static final int MISSES_TO_SUSPEND = 3;

@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * The node timeout of a message begins when the master can work on it: when it is sent,
  * or when the message before it is answered or fails, but not when that times out. Pauses
- * of this process do not count ({@link AwakeClock}): an answer may already have arrived.
+ * of this process count neither for that timeout nor for the wait of a request
+ * ({@link AwakeClock}). Otherwise, a healthy master would look slow after each of them.
  * <p>
  * The callback of a request runs as a later task of the event loop. After a timeout, it
  * runs a second time if the answer still arrives.
@@ -63,7 +64,7 @@ final class MasterChannel {
 
 	private final Clocks clocks;
 
-	/** Measures timeouts and round trips. Each check ticks it. */
+	/** Measures waits, timeouts and round trips. Each check ticks it. */
 	private final AwakeClock awakeClock;
 
 	private final EventLoop loop;
@@ -99,9 +100,9 @@ final class MasterChannel {
 	}
 
 	/**
-	 * Send a request once the window allows it. It expires with its lease; acquisitions
-	 * and background requests do so after {@link #MAX_WAIT_TIMEOUTS} node timeouts at the
-	 * latest. An expired request is dropped only if it is the first of its priority.
+	 * Send a request once the window allows it. It may wait as long as its lease;
+	 * acquisitions and background requests for {@link #MAX_WAIT_TIMEOUTS} node timeouts
+	 * at most. An expired request is dropped only if it is the first of its priority.
 	 * @param operation calls the node
 	 * @param callback receives the answer, a {@link TimeoutException}, a
 	 * {@link NotSentException} if the request is never sent, or another failure
@@ -162,7 +163,8 @@ final class MasterChannel {
 			clear("the application is shutting down");
 		}
 		long now = this.clocks.nanoTime();
-		drop("the request waited for too long", (request) -> now - request.deadline > 0);
+		long awake = this.awakeClock.at(now);
+		drop("the request waited for too long", (request) -> awake - request.deadline > 0);
 		while (!this.waiting.isEmpty() && (this.unlimited || isWindowOpen())) {
 			if (!this.checkScheduled) {
 				this.awakeClock.tick(now);
@@ -333,6 +335,7 @@ final class MasterChannel {
 
 		private final int keys;
 
+		/** When it expires unless it is sent, by the {@link AwakeClock}. */
 		private final long deadline;
 
 		private @Nullable Long sent;
@@ -348,7 +351,7 @@ final class MasterChannel {
 			long lease = request.lease().toNanos();
 			boolean forHeldLock = (priority == Priority.URGENT || priority == Priority.RELEASE);
 			long maxWait = forHeldLock ? lease : Math.min(lease, MAX_WAIT_TIMEOUTS * MasterChannel.this.nodeTimeout);
-			this.deadline = MasterChannel.this.clocks.nanoTime() + maxWait;
+			this.deadline = MasterChannel.this.awakeClock.at(MasterChannel.this.clocks.nanoTime()) + maxWait;
 		}
 
 		@Override

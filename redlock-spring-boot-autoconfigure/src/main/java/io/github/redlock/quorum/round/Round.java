@@ -232,7 +232,8 @@ public final class Round {
 			ensureMajorityStores(Math.max(largest, time));
 		}
 		else {
-			decide(Verdict.CLOCKS_DIFFER);
+			// the time is also unknown after a long pause of this process
+			decideUnlessTooLate(Verdict.CLOCKS_DIFFER);
 		}
 	}
 
@@ -249,9 +250,11 @@ public final class Round {
 	}
 
 	private void confirmed(boolean agreed) {
-		boolean valid = validity().compareTo(age()) > 0;
-		Verdict ifInTime = agreed ? Verdict.WON : Verdict.UNCONFIRMED;
-		decide(valid ? ifInTime : Verdict.TOO_LATE);
+		decideUnlessTooLate(agreed ? Verdict.WON : Verdict.UNCONFIRMED);
+	}
+
+	private void decideUnlessTooLate(Verdict decision) {
+		decide((validity().compareTo(age()) > 0) ? decision : Verdict.TOO_LATE);
 	}
 
 	private void decide(Verdict decision) {

@@ -163,13 +163,28 @@ class MasterChannelTests implements InvocationHandler, MasterChannel.Listener {
 
 	@Test
 	void doesNotSendAnOutdatedRequest() {
+		send("many keys", 1000);
+		pass(70);
+		CompletionStage<String> acquisition = send("a");
+		release(1);
+		pass(490);
+		assertThat(acquisition.toCompletableFuture()).isNotDone();
+		pass(30);
+		assertThat(acquisition.toCompletableFuture()).isCompletedExceptionally();
+		this.time.run(LEASE);
+		this.loop.execute(this.channel::sendWithoutLimit);
+		assertThat(this.messages.stream().flatMap(List::stream)).containsExactly("many keys");
+	}
+
+	@Test
+	void pauseOfThisProcessOutdatesNoRequest() {
 		send("a");
 		send("b");
-		CompletionStage<String> outdated = send("c");
+		send("c");
+		release(1);
 		this.time.pause(LEASE.plusMillis(1));
 		answer();
-		assertThat(outdated.toCompletableFuture()).isCompletedExceptionally();
-		assertThat(this.messages).hasSize(2);
+		assertThat(this.messages).hasSize(3).last().isEqualTo(List.of("release", "c"));
 	}
 
 	@Test
