@@ -66,8 +66,8 @@ public class QuorumUnavailableException extends RedLockException {
 	}
 
 	/**
-	 * Return the answer of each master. A failed acquisition has them if the message
-	 * lists them, and always for {@link Reason#NO_QUORUM}.
+	 * Return the answer of each master. A failed acquisition has them if its reason is
+	 * {@link Reason#NO_QUORUM}, or if the masters granted the lock too late.
 	 * @return the answers by master name, in the configured order; may be empty
 	 */
 	public Map<String, String> getAnswers() {

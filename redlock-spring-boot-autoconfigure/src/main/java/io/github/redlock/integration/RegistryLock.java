@@ -201,8 +201,7 @@ public class RegistryLock implements Lock {
 			return false;
 		}
 		catch (RedLockException ex) {
-			// the client reports an interrupt with this exception, and leaves the flag
-			// set
+			// after an interrupt, the client throws this exception and keeps the flag
 			if (Thread.interrupted()) {
 				throw new InterruptedException(ex.getMessage());
 			}
