@@ -118,7 +118,8 @@ class RedLockRegistryTests {
 
 		};
 		return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
-			.properties("redlock.nodes=" + nodes, "redlock.wait-for=" + waitFor, "redlock.node-timeout=1s")
+			.properties("redlock.nodes=" + nodes, "redlock.wait-for=" + waitFor, "redlock.node-timeout=1s",
+					"redlock.connect-timeout=10s")
 			.initializers((context) -> context.getBeanFactory().registerSingleton("listener", listener))
 			.run();
 	}
@@ -343,18 +344,21 @@ class RedLockRegistryTests {
 	@Test
 	@Tag("slow")
 	void stopsWaitingIfTheMastersAreSlowerThanTheLease() {
-		try (Wire wire = new Wire(this.masters.get(0));
-				ConfigurableApplicationContext distant = start(wire.address(), "0s")) {
-			RegistryLock lock = new RedLockRegistry(distant.getBean(RedLockClient.class), this.registryKey, null,
-					Duration.ofMillis(500))
-				.obtain("7");
+		try (Wire wire = new Wire(this.masters.get(0))) {
+			// from the start, so that the window is large and no request expires unsent
 			wire.delayAnswers(Duration.ofMillis(300));
-			assertThat(CompletableFuture.runAsync(() -> lock.lock(Duration.ofMillis(250)), Thread::startVirtualThread))
-				.failsWithin(Duration.ofSeconds(20))
-				.withThrowableThat()
-				.withCauseInstanceOf(CannotAcquireLockException.class)
-				.havingRootCause()
-				.hasFieldOrPropertyWithValue("reason", Reason.LEASE_ENDED);
+			try (ConfigurableApplicationContext distant = start(wire.address(), "0s")) {
+				RegistryLock lock = new RedLockRegistry(distant.getBean(RedLockClient.class), this.registryKey, null,
+						Duration.ofMillis(500))
+					.obtain("7");
+				assertThat(
+						CompletableFuture.runAsync(() -> lock.lock(Duration.ofMillis(250)), Thread::startVirtualThread))
+					.failsWithin(Duration.ofSeconds(20))
+					.withThrowableThat()
+					.withCauseInstanceOf(CannotAcquireLockException.class)
+					.havingRootCause()
+					.hasFieldOrPropertyWithValue("reason", Reason.LEASE_ENDED);
+			}
 		}
 	}
 
