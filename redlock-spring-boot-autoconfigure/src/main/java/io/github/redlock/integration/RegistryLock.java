@@ -104,7 +104,7 @@ public class RegistryLock implements Lock {
 	private void lockInterruptibly(@Nullable Duration ttl) throws InterruptedException {
 		Hold hold = hold();
 		if (hold == null) {
-			acquire(new UnlimitedWait(this.registry, this.key, ttl)::acquire, ttl);
+			acquire(ttl);
 		}
 		else if (!reenter(hold, ttl)) {
 			throw new CannotAcquireLockException(lostWhileHeld());
@@ -166,8 +166,7 @@ public class RegistryLock implements Lock {
 	private boolean tryLockFor(Duration waitTime, @Nullable Duration ttl) throws InterruptedException {
 		Hold hold = hold();
 		if (hold == null) {
-			Duration wait = waitTime.isNegative() ? Duration.ZERO : waitTime;
-			return acquire(this.registry.specify(this.key, ttl).waitFor(wait)::acquire, ttl);
+			return tryAcquire(waitTime.isNegative() ? Duration.ZERO : waitTime, ttl);
 		}
 		if (reenter(hold, ttl)) {
 			return true;
@@ -183,30 +182,47 @@ public class RegistryLock implements Lock {
 		return "The lock on '" + this.key + "' was lost while this thread held it";
 	}
 
-	/**
-	 * Make an attempt, and let this thread hold its lease.
-	 * @param attempt acquires the lease
-	 * @param ttl the limit of the lease, or {@code null} if it has none
-	 * @return {@code false} if the lock is held elsewhere
-	 * @throws InterruptedException if the thread is interrupted
-	 */
-	private boolean acquire(Attempt attempt, @Nullable Duration ttl) throws InterruptedException {
+	private void acquire(@Nullable Duration ttl) throws InterruptedException {
 		try {
-			Hold hold = new Hold(attempt.acquire(), ttl);
-			this.registry.holds().put(holdKey(), hold);
-			hold.interruptWhenLost();
+			beginHold(new UnlimitedWait(this.registry, this.key, ttl).acquire(), ttl);
+		}
+		catch (RedLockException ex) {
+			throw translate(ex);
+		}
+	}
+
+	private boolean tryAcquire(Duration waitTime, @Nullable Duration ttl) throws InterruptedException {
+		try {
+			beginHold(this.registry.specify(this.key, ttl).waitFor(waitTime).acquire(), ttl);
 			return true;
 		}
 		catch (LockBusyException ex) {
 			return false;
 		}
 		catch (RedLockException ex) {
-			// after an interrupt, the client throws this exception and keeps the flag
-			if (Thread.interrupted()) {
-				throw new InterruptedException(ex.getMessage());
-			}
-			throw cannotAcquire(this.key, ex);
+			throw translate(ex);
 		}
+	}
+
+	private void beginHold(Lease lease, @Nullable Duration ttl) {
+		Hold hold = new Hold(lease, ttl);
+		this.registry.holds().put(holdKey(), hold);
+		hold.interruptWhenLost();
+	}
+
+	/**
+	 * Translate a failure of the client into the exception that Spring Integration
+	 * expects.
+	 * @param failure the failure
+	 * @return the exception to throw
+	 * @throws InterruptedException if the thread is interrupted, which the client reports
+	 * as a failure, without clearing the flag
+	 */
+	private CannotAcquireLockException translate(RedLockException failure) throws InterruptedException {
+		if (Thread.interrupted()) {
+			throw new InterruptedException(failure.getMessage());
+		}
+		return cannotAcquire(this.key, failure);
 	}
 
 	static CannotAcquireLockException cannotAcquire(String key, Exception cause) {
@@ -286,13 +302,6 @@ public class RegistryLock implements Lock {
 	@Override
 	public Condition newCondition() {
 		throw new UnsupportedOperationException("Conditions are not supported");
-	}
-
-	@FunctionalInterface
-	private interface Attempt {
-
-		Lease acquire() throws InterruptedException;
-
 	}
 
 }

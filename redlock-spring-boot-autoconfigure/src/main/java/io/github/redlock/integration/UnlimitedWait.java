@@ -32,6 +32,11 @@ import org.jspecify.annotations.Nullable;
  * The wait of {@link RegistryLock#lock()}. It lasts as long as the lock is busy or this
  * process is overloaded. It fails if there is no quorum, or if one lease after another
  * ends before it is returned. Confined to the waiting thread.
+ * <p>
+ * The client reports a missing quorum only when the wait time of a request ends. A series
+ * of short requests would notice it, but each would join the end of the queue. So after
+ * one short request, a long one keeps the place in the queue, and regular
+ * {@linkplain #probe() probes} check the quorum.
  */
 final class UnlimitedWait {
 
@@ -65,33 +70,48 @@ final class UnlimitedWait {
 	 * {@link RedLockException} may also report
 	 */
 	Lease acquire() throws InterruptedException {
-		// the first request ends after redlock.wait-for, to report a missing quorum soon
-		for (boolean first = true;; first = false) {
-			try {
-				return first ? this.registry.specify(this.key, this.ttl).acquire() : awaitTurn();
-			}
-			catch (RedLockException ex) {
-				tolerateOrRethrow(ex);
-			}
+		try {
+			// waits for redlock.wait-for
+			return this.registry.specify(this.key, this.ttl).acquire();
 		}
+		catch (RedLockException ex) {
+			tolerateOrRethrow(ex);
+		}
+		Lease lease = null;
+		while (lease == null) {
+			lease = awaitTurn();
+		}
+		return lease;
 	}
 
-	// a single request, since each new one would join the end of the queue
-	private Lease awaitTurn() throws InterruptedException {
+	/**
+	 * Make a long request, and probe the quorum until it ends.
+	 * @return the lease, or {@code null} after a tolerated failure
+	 * @throws InterruptedException if the thread is interrupted
+	 */
+	private @Nullable Lease awaitTurn() throws InterruptedException {
 		CompletableFuture<Lease> request = this.registry.specify(this.key, this.ttl)
 			.waitFor(LONGEST_REQUEST)
 			.acquireAsync();
 		try {
 			return awaitWithProbes(request);
 		}
+		catch (ExecutionException ex) {
+			if (!(ex.getCause() instanceof RedLockException failure)) {
+				throw RegistryLock.cannotAcquire(this.key, ex);
+			}
+			tolerateOrRethrow(failure);
+			return null;
+		}
 		catch (InterruptedException | RuntimeException | Error ex) {
 			request.cancel(false);
+			// the request may have succeeded just before the cancellation
 			request.thenAccept(Lease::closeAsync);
 			throw ex;
 		}
 	}
 
-	private Lease awaitWithProbes(CompletableFuture<Lease> request) throws InterruptedException {
+	private Lease awaitWithProbes(CompletableFuture<Lease> request) throws InterruptedException, ExecutionException {
 		while (true) {
 			try {
 				return request.get(this.registry.quorumCheckInterval().toNanos(), TimeUnit.NANOSECONDS);
@@ -99,18 +119,14 @@ final class UnlimitedWait {
 			catch (TimeoutException ex) {
 				probe();
 			}
-			catch (ExecutionException ex) {
-				throw (ex.getCause() instanceof RedLockException failure) ? failure
-						: RegistryLock.cannotAcquire(this.key, ex);
-			}
 		}
 	}
 
 	/**
-	 * Find out whether to stop waiting, since the request itself retries after any lost
-	 * round. A probe is a single attempt. It queues behind the request in this process,
-	 * and fails with the result of the first caller there. If the request has just ended,
-	 * the probe may acquire the lock, and releases it at once.
+	 * Throw if further waiting is pointless. A probe asks for the same key without
+	 * waiting. Since the long request is ahead of it in this process, it learns why the
+	 * masters have refused the lock. If that request has just ended, the probe may
+	 * acquire the lock, and releases it at once.
 	 */
 	private void probe() {
 		try {
