@@ -22,7 +22,6 @@ import java.util.concurrent.CancellationException;
 import io.github.redlock.Lease;
 import io.github.redlock.LockBusyException;
 import io.github.redlock.QuorumUnavailableException;
-import io.github.redlock.QuorumUnavailableException.Reason;
 import io.micrometer.common.KeyValue;
 import io.micrometer.common.KeyValues;
 
@@ -67,7 +66,11 @@ public class DefaultAcquireObservationConvention implements AcquireObservationCo
 		return switch (context.getError()) {
 			case null -> KeyValue.NONE_VALUE;
 			case LockBusyException _ -> "busy";
-			case QuorumUnavailableException ex -> (ex.getReason() == Reason.OVERLOADED) ? "overloaded" : "no_quorum";
+			case QuorumUnavailableException ex -> switch (ex.getReason()) {
+				case NO_QUORUM -> "no_quorum";
+				case OVERLOADED -> "overloaded";
+				case LEASE_ENDED -> "lease_ended";
+			};
 			case CancellationException _ -> "cancelled";
 			default -> "failed";
 		};

@@ -91,6 +91,8 @@ class DashboardTests {
 			.withBean(PrometheusMeterRegistry.class, () -> meters)
 			.withBean(ObservationRegistry.class, () -> observations);
 		Overload.run(runner, masters.get(0), (_, _) -> assertThat(meters.scrape()).contains("outcome=\"overloaded\""));
+		LateGrant.run(runner, masters.get(0),
+				(_) -> await().untilAsserted(() -> assertThat(meters.scrape()).contains("outcome=\"lease_ended\"")));
 		runner.withPropertyValues("redlock.nodes=" + masters.nodes()).run((context) -> {
 			RedLockClient redLock = context.getBean(RedLockClient.class);
 			Lease lease = redLock.lock("a").lease(Duration.ofMillis(1500)).acquire();

@@ -154,6 +154,15 @@ class RedLockObservationTests {
 	}
 
 	@Test
+	void distinguishesAnEndedLeaseFromAMissingQuorum() {
+		LateGrant.run(this.runner, this.masters.get(0), (context) -> {
+			MeterRegistry meters = context.getBean(MeterRegistry.class);
+			await().ignoreExceptions()
+				.untilAsserted(() -> assertThat(count(meters, "redlock.acquire", "none", "lease_ended")).isEqualTo(1));
+		});
+	}
+
+	@Test
 	void measuresCancelledAndInterruptedCallersOnce() {
 		this.runner.run((context) -> {
 			RedLockClient redLock = context.getBean(RedLockClient.class);
