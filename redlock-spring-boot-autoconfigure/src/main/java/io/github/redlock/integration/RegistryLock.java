@@ -187,7 +187,8 @@ public class RegistryLock implements Lock {
 			beginHold(new UnlimitedWait(this.registry, this.key, ttl).acquire(), ttl);
 		}
 		catch (RedLockException ex) {
-			throw translate(ex);
+			rethrowIfInterrupted(ex);
+			throw cannotAcquire(this.key, ex);
 		}
 	}
 
@@ -200,7 +201,8 @@ public class RegistryLock implements Lock {
 			return false;
 		}
 		catch (RedLockException ex) {
-			throw translate(ex);
+			rethrowIfInterrupted(ex);
+			throw cannotAcquire(this.key, ex);
 		}
 	}
 
@@ -210,19 +212,11 @@ public class RegistryLock implements Lock {
 		hold.interruptWhenLost();
 	}
 
-	/**
-	 * Translate a failure of the client into the exception that Spring Integration
-	 * expects.
-	 * @param failure the failure
-	 * @return the exception to throw
-	 * @throws InterruptedException if the thread is interrupted, which the client reports
-	 * as a failure, without clearing the flag
-	 */
-	private CannotAcquireLockException translate(RedLockException failure) throws InterruptedException {
+	// the client reports an interrupt as a failure, and keeps the flag
+	private static void rethrowIfInterrupted(RedLockException failure) throws InterruptedException {
 		if (Thread.interrupted()) {
 			throw new InterruptedException(failure.getMessage());
 		}
-		return cannotAcquire(this.key, failure);
 	}
 
 	static CannotAcquireLockException cannotAcquire(String key, Exception cause) {

@@ -71,7 +71,7 @@ final class UnlimitedWait {
 	 */
 	Lease acquire() throws InterruptedException {
 		try {
-			// waits for redlock.wait-for
+			// ends after redlock.wait-for, to report a missing quorum before any probe
 			return this.registry.specify(this.key, this.ttl).acquire();
 		}
 		catch (RedLockException ex) {
@@ -123,10 +123,10 @@ final class UnlimitedWait {
 	}
 
 	/**
-	 * Throw if further waiting is pointless. A probe asks for the same key without
-	 * waiting. Since the long request is ahead of it in this process, it learns why the
-	 * masters have refused the lock. If that request has just ended, the probe may
-	 * acquire the lock, and releases it at once.
+	 * Throw if further waiting is pointless. A probe asks for the same key without a wait
+	 * time, and queues behind the long request. It fails with the latest result of the
+	 * first caller in this process, or as busy if this process holds the lock. If the
+	 * long request has just ended, the probe may acquire the lock, and releases it.
 	 */
 	private void probe() {
 		try {
