@@ -124,9 +124,11 @@ final class UnlimitedWait {
 
 	/**
 	 * Throw if further waiting is pointless. A probe asks for the same key without a wait
-	 * time, and queues behind the long request. It fails with the latest result of the
-	 * first caller in this process, or as busy if this process holds the lock. If the
-	 * long request has just ended, the probe may acquire the lock, and releases it.
+	 * time. Of the callers that wait for a key in this process, only the first asks the
+	 * masters. So the probe gives up behind the long request, with the latest result of
+	 * that first caller: an exception if there is no quorum, or no lease if the lock is
+	 * busy. If the long request has just ended, the probe may acquire the lock, and
+	 * releases it.
 	 */
 	private void probe() {
 		try {
