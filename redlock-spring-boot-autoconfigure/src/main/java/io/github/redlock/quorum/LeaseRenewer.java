@@ -108,7 +108,7 @@ final class LeaseRenewer {
 		schedule(() -> retry(asked), retryDelay());
 		LockRequest request = this.round.request().withLease(leaseToRequest());
 		Duration validity = this.quorum.settings().validityOf(request.lease());
-		if (this.stopped || !validity.isPositive()) {
+		if (!keepsLock() || !validity.isPositive()) {
 			return CompletableFuture.completedFuture(false);
 		}
 		this.round.markRenewed(request.lease());
@@ -186,7 +186,7 @@ final class LeaseRenewer {
 	 * out, since an operator may have broken the lock there.
 	 */
 	private void completeMajority(Master master, Duration requested) {
-		if (!this.stopped && !this.lease.isLost() && !(this.round.replies().of(master) instanceof Granted)) {
+		if (keepsLock() && !(this.round.replies().of(master) instanceof Granted)) {
 			this.round.repair(master, requested);
 		}
 	}
@@ -212,6 +212,11 @@ final class LeaseRenewer {
 		Duration maxLease = this.quorum.settings().maxLease();
 		Duration margin = maxLease.minus(this.quorum.settings().validityOf(maxLease));
 		return maxHold != null && maxHold.minus(this.lease.age()).compareTo(margin) <= 0;
+	}
+
+	// after a pause, requests may be due before the timer has found the lease expired
+	private boolean keepsLock() {
+		return !this.stopped && !this.lease.isLost();
 	}
 
 	private Duration leaseToRequest() {
@@ -245,7 +250,7 @@ final class LeaseRenewer {
 
 	private void repair(Master master, Duration pause) {
 		Duration requested = leaseToRequest();
-		if (this.stopped || !requested.isPositive()) {
+		if (!keepsLock() || !requested.isPositive()) {
 			return;
 		}
 		this.round.repair(master, requested).thenAccept((reply) -> {

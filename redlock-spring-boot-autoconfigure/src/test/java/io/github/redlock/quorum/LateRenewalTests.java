@@ -152,6 +152,39 @@ class LateRenewalTests {
 		assertThat(lease.isLost()).isTrue();
 	}
 
+	@Test
+	void leaseThatExpiresDuringAPauseIsNotRenewed() {
+		Lease lease = acquire(Duration.ofMillis(600), null);
+		this.world.pause(lease.remaining());
+		assertThat(this.world.holder("late")).isNotNull();
+		this.world.run(Duration.ofMillis(100));
+		assertThat(lease.isLost()).isTrue();
+		assertThat(this.world.holder("late")).isNull();
+	}
+
+	@Test
+	void leaseThatExpiresDuringAPauseIsNotRestoredWhereItWasRefused() {
+		this.world.addFastMasters();
+		this.world.lockAsForeignClient("late", Duration.ofSeconds(1));
+		Lease lease = acquire(PausedWorld.LEASE, null);
+		this.world.pause(Duration.ofMinutes(1));
+		this.world.run(Duration.ofMillis(100));
+		assertThat(lease.isLost()).isTrue();
+		assertThat(this.world.holder("late")).isNull();
+	}
+
+	@Test
+	void leaseThatExpiresDuringAPauseIsNotRestoredAfterALateConfirmation() {
+		this.world.addFastMasters();
+		Lease lease = acquire(PausedWorld.LEASE, null);
+		this.world.forgetLockOnFastMaster("late");
+		runUntilARenewalIsInFlight();
+		this.world.pause(Duration.ofMinutes(1));
+		this.world.run(Duration.ofMillis(100));
+		assertThat(lease.isLost()).isTrue();
+		assertThat(this.world.holderOnFastMaster("late")).isNull();
+	}
+
 	private void runUntilARenewalIsInFlight() {
 		this.world.delayConfirmationOfRenewals(Duration.ofMillis(10));
 		while (this.world.renewals() == 0) {

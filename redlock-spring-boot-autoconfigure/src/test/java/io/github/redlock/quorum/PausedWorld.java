@@ -357,6 +357,10 @@ final class PausedWorld implements InvocationHandler, Clocks {
 		this.table.breakLock(key, Collections.singletonList(holder(key)));
 	}
 
+	void forgetLockOnFastMaster(String key) {
+		this.fastTables.get(0).breakLock(key, Collections.singletonList(holderOnFastMaster(key)));
+	}
+
 	void addListener(RedLockListener listener) {
 		this.listeners.add(listener);
 	}
