@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 import io.github.redlock.Lease;
 import io.github.redlock.LockBusyException;
@@ -33,6 +34,7 @@ import io.github.redlock.quorum.master.MasterStatus.Condition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -100,6 +102,24 @@ class PauseTests {
 	}
 
 	@ParameterizedTest
+	@CsvSource({ "PT0S, PT0.1S", "PT0S, PT3S", "PT2S, PT1.999S", "PT2S, PT3S" })
+	void pauseDuringABurstIsNotReportedAsAnOverload(Duration waitTime, Duration pause) {
+		for (long read = 1; read <= 5000; read += 5 * INTERVAL) {
+			PausedWorld world = new PausedWorld();
+			QuorumLocks locks = world.process();
+			world.slowDownMaster(Duration.ofNanos(100_000));
+			world.pauseAt(read, pause);
+			List<CompletableFuture<Lease>> burst = IntStream.range(0, 200)
+				.mapToObj(
+						(key) -> locks.acquireAsync(List.of("key" + key), new LockOptions(PausedWorld.LEASE, waitTime)))
+				.toList();
+			assertThat(world.waitingRounds(locks)).isPositive();
+			world.run(pause.plusSeconds(1));
+			assertThat(burst).as("pause at reading %d", read).allSatisfy((call) -> assertThat(call).isCompleted());
+		}
+	}
+
+	@ParameterizedTest
 	@ValueSource(strings = { "PT10S", "PT10M" })
 	void pauseBeyondTheLeaseIsNotReportedAsAMissingQuorum(Duration pause) {
 		List<Throwable> failures = failuresAfterAPause(pause, PauseTests::acquireOnce);
@@ -112,6 +132,17 @@ class PauseTests {
 	@Test
 	void pauseFailsNoInspection() {
 		assertThat(failuresAfterAPause(Duration.ofMinutes(1), (locks) -> locks.inspect("a"))).isEmpty();
+	}
+
+	@Test
+	void pauseFailsNoInspectionThatWaitsBehindOthers() {
+		PausedWorld world = new PausedWorld();
+		QuorumLocks locks = world.process();
+		world.slowDownMaster(Duration.ofNanos(100_000));
+		var inspections = IntStream.range(0, 200).mapToObj((key) -> locks.inspect("key" + key)).toList();
+		world.pause(Duration.ofMinutes(1));
+		world.run(Duration.ofSeconds(1));
+		assertThat(inspections).allSatisfy((inspection) -> assertThat(inspection).isCompleted());
 	}
 
 	@Test

@@ -175,7 +175,7 @@ class QueueTests implements InvocationHandler, Clocks {
 			locks.acquireAsync(List.of("other " + i), new LockOptions(LEASE, WAIT));
 		}
 		announce();
-		this.scheduled.get(this.scheduled.size() - 1).run();
+		IntStream.range(0, 2).forEach((stepOfTimeout) -> this.scheduled.getLast().run());
 		assertThat(once).failsWithin(Duration.ZERO)
 			.withThrowableThat()
 			.withCauseInstanceOf(QuorumUnavailableException.class);

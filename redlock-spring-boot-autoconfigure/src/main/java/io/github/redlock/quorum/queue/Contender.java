@@ -119,7 +119,8 @@ public final class Contender {
 				// after an announcement, even an earlier one, this is not a poll
 				lastTrigger().mayBeFree().thenRun(() -> permit.reorder(arrival));
 			}
-			this.timer = this.quorum.loop().scheduleForCaller(step(this::permitTimedOut), stepTimeout());
+			this.timer = this.quorum.loop()
+				.scheduleForCaller(step(this::permitTimedOut), stepTimeout(), this.quorum.nodeTimeout());
 		}
 		permit.granted().thenRun(step(() -> beginRound(permit)));
 	}

@@ -160,7 +160,7 @@ public final class EventLoop implements Executor, Timer {
 	 */
 	@Override
 	public Cancellable schedule(Runnable task, Duration delay) {
-		return schedule(task, delay, this);
+		return schedule(task, delay, this.timer, this);
 	}
 
 	/**
@@ -168,17 +168,25 @@ public final class EventLoop implements Executor, Timer {
 	 * is throttled like the tasks of {@link #executeForCaller}.
 	 */
 	public Cancellable scheduleForCaller(Runnable task, Duration delay) {
-		return schedule(task, delay, this::executeForCaller);
+		return schedule(task, delay, this.timer, this::executeForCaller);
 	}
 
-	private Cancellable schedule(Runnable task, Duration delay, Executor queue) {
+	/**
+	 * Schedule the timeout of a caller {@linkplain Timer#inTwoSteps in two steps}, so
+	 * that the loop can still serve the caller after a pause of this process.
+	 */
+	public Cancellable scheduleForCaller(Runnable task, Duration delay, Duration lastStep) {
+		return schedule(task, delay, this.timer.inTwoSteps(lastStep), this::executeForCaller);
+	}
+
+	private Cancellable schedule(Runnable task, Duration delay, Timer timer, Executor queue) {
 		AtomicBoolean cancelled = new AtomicBoolean();
 		Runnable unlessCancelled = () -> {
 			if (!cancelled.get()) {
 				task.run();
 			}
 		};
-		Cancellable timeout = this.timer.schedule(() -> executeAfterReplies(unlessCancelled, queue), delay);
+		Cancellable timeout = timer.schedule(() -> executeAfterReplies(unlessCancelled, queue), delay);
 		return () -> {
 			cancelled.set(true);
 			try {

@@ -17,6 +17,7 @@
 package io.github.redlock.quorum.time;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Runs tasks after a delay. Tasks must be short and must not block.
@@ -30,6 +31,22 @@ public interface Timer {
 	 * @param delay the delay; if it is not positive, the task runs as soon as possible
 	 */
 	Cancellable schedule(Runnable task, Duration delay);
+
+	/**
+	 * Return a timer whose delays no single pause of this process can use up. It waits in
+	 * two steps, and a pause only consumes the step in which it begins.
+	 * @param lastStep the part of each delay that begins once the rest has elapsed
+	 */
+	default Timer inTwoSteps(Duration lastStep) {
+		return (task, delay) -> {
+			CompletableFuture<Cancellable> last = new CompletableFuture<>();
+			Cancellable first = schedule(() -> last.complete(schedule(task, lastStep)), delay.minus(lastStep));
+			return () -> {
+				first.cancel();
+				last.thenAccept(Cancellable::cancel);
+			};
+		};
+	}
 
 	/**
 	 * A scheduled task or a subscription that can be cancelled.

@@ -497,7 +497,7 @@ class RoundTests implements Clocks {
 		IntStream.range(0, 100).forEach((i) -> locks.acquireAsync(List.of("other " + i), once));
 		this.longestScheduled = ENDLESS.multipliedBy(2);
 		runScheduled();
-		this.scheduled.get(this.scheduled.size() - 1).run();
+		IntStream.range(0, 2).forEach((stepOfTimeout) -> this.scheduled.getLast().run());
 		assertThat(attempt).failsWithin(Duration.ZERO).withThrowableThat().withCauseInstanceOf(LockBusyException.class);
 	}
 
