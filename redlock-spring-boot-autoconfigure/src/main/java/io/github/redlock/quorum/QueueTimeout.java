@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 import io.github.redlock.quorum.queue.CallerQueues;
 import io.github.redlock.quorum.queue.SharedResult;
 import io.github.redlock.quorum.round.LostRound;
+import io.github.redlock.quorum.round.Quorum;
 import io.github.redlock.quorum.time.Timer;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +74,7 @@ final class QueueTimeout {
 
 	void begin(Duration timeLeft) {
 		if (timeLeft.isPositive()) {
-			schedule(this::beginGracePeriod, timeLeft);
+			this.timer = this.context.quorum().loop().scheduleForCaller(step(this::beginGracePeriod), timeLeft);
 		}
 		else {
 			beginGracePeriod();
@@ -83,7 +84,9 @@ final class QueueTimeout {
 	private void beginGracePeriod() {
 		check(true);
 		if (!this.stopped) {
-			schedule(() -> check(false), this.context.quorum().callTimeout());
+			Quorum quorum = this.context.quorum();
+			this.timer = quorum.loop()
+				.scheduleForCaller(step(() -> check(false)), quorum.callTimeout(), quorum.nodeTimeout());
 		}
 	}
 
@@ -98,8 +101,8 @@ final class QueueTimeout {
 		this.predecessors.clear();
 	}
 
-	private void schedule(Runnable step, Duration delay) {
-		this.timer = this.context.quorum().loop().scheduleForCaller(() -> this.caller.runOrFail(step), delay);
+	private Runnable step(Runnable step) {
+		return () -> this.caller.runOrFail(step);
 	}
 
 	private void check(boolean mayKeepWaiting) {

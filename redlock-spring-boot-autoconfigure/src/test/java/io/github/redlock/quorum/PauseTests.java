@@ -109,14 +109,23 @@ class PauseTests {
 			QuorumLocks locks = world.process();
 			world.slowDownMaster(Duration.ofNanos(100_000));
 			world.pauseAt(read, pause);
-			List<CompletableFuture<Lease>> burst = IntStream.range(0, 200)
-				.mapToObj(
-						(key) -> locks.acquireAsync(List.of("key" + key), new LockOptions(PausedWorld.LEASE, waitTime)))
-				.toList();
+			List<CompletableFuture<Lease>> burst = burst(locks, waitTime);
 			assertThat(world.waitingRounds(locks)).isPositive();
 			world.run(pause.plusSeconds(1));
 			assertThat(burst).as("pause at reading %d", read).allSatisfy((call) -> assertThat(call).isCompleted());
 		}
+	}
+
+	@Test
+	void pauseDuringABurstIsNotReportedAsAnOverloadBehindAnotherCaller() {
+		PausedWorld world = new PausedWorld();
+		QuorumLocks locks = world.process();
+		world.slowDownMaster(Duration.ofNanos(100_000));
+		burst(locks, Duration.ZERO);
+		List<CompletableFuture<Lease>> behind = burst(locks, Duration.ZERO);
+		world.pause(Duration.ofSeconds(1));
+		world.run(Duration.ofSeconds(1));
+		assertThat(behind).extracting(CompletableFuture::exceptionNow).hasOnlyElementsOfType(LockBusyException.class);
 	}
 
 	@ParameterizedTest
@@ -151,6 +160,11 @@ class PauseTests {
 			.thenAccept(
 					(statuses) -> assertThat(statuses).extracting(MasterStatus::condition).containsOnly(Condition.UP))))
 			.isEmpty();
+	}
+
+	private static List<CompletableFuture<Lease>> burst(QuorumLocks locks, Duration waitTime) {
+		LockOptions options = new LockOptions(PausedWorld.LEASE, waitTime);
+		return IntStream.range(0, 200).mapToObj((key) -> locks.acquireAsync(List.of("key" + key), options)).toList();
 	}
 
 	private static CompletableFuture<Lease> acquireOnce(QuorumLocks locks) {

@@ -548,9 +548,11 @@ class QueueTests implements InvocationHandler, Clocks {
 		this.answered = new CompletableFuture<>();
 		acquire(locks);
 		CompletableFuture<Lease> attempt = singleAttempt(locks);
-		assertThat(attempt).isNotDone();
-		assertThat(this.delays).last().isEqualTo(Simulation.SETTINGS.nodeTimeout().multipliedBy(2));
-		this.scheduled.get(this.scheduled.size() - 1).run();
+		for (int step = 0; step < 2; step++) {
+			assertThat(attempt).isNotDone();
+			assertThat(this.delays).last().isEqualTo(Simulation.SETTINGS.nodeTimeout());
+			this.scheduled.getLast().run();
+		}
 		assertThat(holderReportedTo(attempt)).isNull();
 	}
 
