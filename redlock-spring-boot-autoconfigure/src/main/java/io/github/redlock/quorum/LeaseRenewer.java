@@ -108,7 +108,7 @@ final class LeaseRenewer {
 		schedule(() -> retry(asked), retryDelay());
 		LockRequest request = this.round.request().withLease(leaseToRequest());
 		Duration validity = this.quorum.settings().validityOf(request.lease());
-		if (!keepsLock() || !validity.isPositive()) {
+		if (!mayRenewOrRepair() || !validity.isPositive()) {
 			return CompletableFuture.completedFuture(false);
 		}
 		this.round.markRenewed(request.lease());
@@ -186,7 +186,7 @@ final class LeaseRenewer {
 	 * out, since an operator may have broken the lock there.
 	 */
 	private void completeMajority(Master master, Duration requested) {
-		if (keepsLock() && !(this.round.replies().of(master) instanceof Granted)) {
+		if (mayRenewOrRepair() && !(this.round.replies().of(master) instanceof Granted)) {
 			this.round.repair(master, requested);
 		}
 	}
@@ -215,7 +215,7 @@ final class LeaseRenewer {
 	}
 
 	// after a pause, requests may be due before the timer has found the lease expired
-	private boolean keepsLock() {
+	private boolean mayRenewOrRepair() {
 		return !this.stopped && !this.lease.isLost();
 	}
 
@@ -250,7 +250,7 @@ final class LeaseRenewer {
 
 	private void repair(Master master, Duration pause) {
 		Duration requested = leaseToRequest();
-		if (!keepsLock() || !requested.isPositive()) {
+		if (!mayRenewOrRepair() || !requested.isPositive()) {
 			return;
 		}
 		this.round.repair(master, requested).thenAccept((reply) -> {

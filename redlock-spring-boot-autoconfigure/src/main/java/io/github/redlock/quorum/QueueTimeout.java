@@ -44,8 +44,9 @@ import org.jspecify.annotations.Nullable;
  * refusal or a caller in this process makes the lock busy ({@link LockFailures}).
  * <p>
  * Without one of the first two, the caller stays queued while a predecessor is worth
- * waiting for. This <i>grace period</i> lasts at most one call timeout. If the caller
- * becomes the first meanwhile, it asks the masters itself. Confined to the event loop.
+ * waiting for. This <i>grace period</i> lasts at most one call timeout, unless the
+ * process pauses. If the caller becomes the first meanwhile, it asks the masters itself.
+ * Confined to the event loop.
  */
 final class QueueTimeout {
 
@@ -86,7 +87,7 @@ final class QueueTimeout {
 		if (!this.stopped) {
 			Quorum quorum = this.context.quorum();
 			this.timer = quorum.loop()
-				.scheduleForCaller(step(() -> check(false)), quorum.callTimeout(), quorum.nodeTimeout());
+				.scheduleForCallerInTwoSteps(step(() -> check(false)), quorum.callTimeout(), quorum.nodeTimeout());
 		}
 	}
 

@@ -120,7 +120,7 @@ public final class Contender {
 				lastTrigger().mayBeFree().thenRun(() -> permit.reorder(arrival));
 			}
 			this.timer = this.quorum.loop()
-				.scheduleForCaller(step(this::permitTimedOut), stepTimeout(), this.quorum.nodeTimeout());
+				.scheduleForCallerInTwoSteps(step(this::permitTimedOut), stepTimeout(), this.quorum.nodeTimeout());
 		}
 		permit.granted().thenRun(step(() -> beginRound(permit)));
 	}

@@ -173,9 +173,9 @@ public final class EventLoop implements Executor, Timer {
 
 	/**
 	 * Schedule the timeout of a caller {@linkplain Timer#inTwoSteps in two steps}, so
-	 * that the loop can still serve the caller after a pause of this process.
+	 * that the loop has time to serve the caller, before or after a pause.
 	 */
-	public Cancellable scheduleForCaller(Runnable task, Duration delay, Duration lastStep) {
+	public Cancellable scheduleForCallerInTwoSteps(Runnable task, Duration delay, Duration lastStep) {
 		return schedule(task, delay, this.timer.inTwoSteps(lastStep), this::executeForCaller);
 	}
 

@@ -33,9 +33,10 @@ public interface Timer {
 	Cancellable schedule(Runnable task, Duration delay);
 
 	/**
-	 * Return a timer whose delays no single pause of this process can use up. It waits in
-	 * two steps, and a pause only consumes the step in which it begins.
-	 * @param lastStep the part of each delay that begins once the rest has elapsed
+	 * Return a timer that waits in two steps. However long a pause of this process is, it
+	 * only consumes the step in which it begins.
+	 * @param lastStep the part of each delay that begins once the rest has elapsed; no
+	 * delay is shorter
 	 */
 	default Timer inTwoSteps(Duration lastStep) {
 		return (task, delay) -> {
