@@ -124,10 +124,10 @@ final class UnlimitedWait {
 
 	/**
 	 * Throw if further waiting is pointless. A probe asks for the same key without a wait
-	 * time. Of the callers that wait for a key in this process, only the first asks the
-	 * masters. So the probe gives up behind the long request, with the latest result of
-	 * that first caller: an exception if there is no quorum, or no lease if the lock is
-	 * busy. If the long request has just ended, the probe may acquire the lock, and
+	 * time. It queues behind the long request, so it does not ask the masters. If this
+	 * process holds the lock, the probe finds it busy. Otherwise, it gets the latest
+	 * result of whichever caller is first in the queue: the lock is busy, or there is no
+	 * quorum. If the long request has just ended, the probe may acquire the lock, and
 	 * releases it.
 	 */
 	private void probe() {

@@ -120,7 +120,7 @@ public final class Contender {
 				lastTrigger().mayBeFree().thenRun(() -> permit.reorder(arrival));
 			}
 			this.timer = this.quorum.loop()
-				.scheduleForCallerInTwoSteps(step(this::permitTimedOut), stepTimeout(), this.quorum.nodeTimeout());
+				.scheduleForCallerInTwoSteps(step(this::permitTimedOut), timeLeftOrCallTimeout(), this.quorum.nodeTimeout());
 		}
 		permit.granted().thenRun(step(() -> beginRound(permit)));
 	}
@@ -169,7 +169,7 @@ public final class Contender {
 	}
 
 	private Round newRound() {
-		return Round.create(this.quorum, newRequest(), this.policy.splitTimeout(stepTimeout()), this.caller.timeLeft());
+		return Round.create(this.quorum, newRequest(), this.policy.splitTimeout(timeLeftOrCallTimeout()), this.caller.timeLeft());
 	}
 
 	private LockRequest newRequest() {
@@ -180,8 +180,8 @@ public final class Contender {
 		return this.caller.newRequest(this.ticket);
 	}
 
-	// even a caller without time left allows each step one call timeout
-	private Duration stepTimeout() {
+	// even a caller without time left must be able to get a permit, and replies
+	private Duration timeLeftOrCallTimeout() {
 		return Durations.max(this.caller.timeLeft(), this.quorum.callTimeout());
 	}
 
