@@ -58,6 +58,8 @@ final class HeldLease implements Lease {
 	/** Only orders the set of held leases. */
 	private final long id = sequence.incrementAndGet();
 
+	private final List<String> keys;
+
 	private final Quorum quorum;
 
 	private final LeaseNotifier notifier;
@@ -78,10 +80,10 @@ final class HeldLease implements Lease {
 
 	private volatile QuorumObserver.Holding observation = QuorumObserver.Holding.NONE;
 
-	/** Whether the application is shutting down. */
-	private volatile boolean shutDown;
+	private volatile boolean shuttingDown;
 
 	HeldLease(AcquisitionContext context, Grant grant, LockOptions options, Acquisition caller) {
+		this.keys = caller.keys();
 		this.quorum = context.quorum();
 		this.notifier = context.notifier();
 		this.state = new LeaseState(this.quorum.clocks(), grant, options);
@@ -123,7 +125,7 @@ final class HeldLease implements Lease {
 
 	@Override
 	public List<String> keys() {
-		return grant().round().request().keys();
+		return this.keys;
 	}
 
 	@Override
@@ -362,7 +364,7 @@ final class HeldLease implements Lease {
 	private CompletableFuture<Void> closeAfterLoss(boolean used) {
 		// the timer may not have noticed the expiry yet
 		lose();
-		boolean leftToExpire = this.shutDown && isDelivered();
+		boolean leftToExpire = this.shuttingDown && isDelivered();
 		return leftToExpire ? Futures.done() : this.releaser.release(used);
 	}
 
@@ -371,7 +373,7 @@ final class HeldLease implements Lease {
 	 * shutting down. If it is lost from now on, its lock expires on the masters.
 	 */
 	void beginShutdown() {
-		this.shutDown = true;
+		this.shuttingDown = true;
 		this.state.settleDelivery(Delivery.REFUSED);
 		if (!isDelivered()) {
 			discard();

@@ -73,6 +73,8 @@ final class Habits {
 
 	private int uniqueKeys;
 
+	private boolean reversed;
+
 	Habits(Setting setting, SimulatedWorld world, long seed) {
 		this.setting = setting;
 		this.world = world;
@@ -131,9 +133,15 @@ final class Habits {
 		return switch (this.setting) {
 			case FAST_MASTERS, CROWDED, CHANGING_LEASES, CALM, DISTANT -> KEYS.subList(0, 1);
 			case LOADED -> uniqueKey();
-			case MIXED -> this.world.chance(0.3) ? KEYS : anyKey();
-			default -> this.world.chance(0.1) ? KEYS : anyKey();
+			case MIXED -> this.world.chance(0.3) ? allKeys() : anyKey();
+			default -> this.world.chance(0.1) ? allKeys() : anyKey();
 		};
+	}
+
+	// like transfers between two accounts, in both directions
+	private List<String> allKeys() {
+		this.reversed = !this.reversed;
+		return this.reversed ? KEYS.reversed() : KEYS;
 	}
 
 	List<String> keysInBurst() {

@@ -30,9 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The callers of this process, in a queue for each key. The first one asks the masters or
- * holds the lock, and passes it on to the next one if that requests the same keys in the
- * same order. A caller enters the queues of all its keys at once, which prevents
- * deadlocks.
+ * holds the lock, and passes it on to the next one if that requests the same keys. A
+ * caller enters the queues of all its keys at once, which prevents deadlocks.
  *
  * @param <C> the type of the callers
  */
@@ -114,7 +113,8 @@ public final class CallerQueues<C extends Contender.Caller> {
 
 	/**
 	 * Return the caller to which the first one may pass its lock or its ticket.
-	 * @return the next caller if it requests the same keys, or else {@code null}
+	 * @return the next caller if it requests the same keys in any order, or else
+	 * {@code null}
 	 */
 	public @Nullable C successor(C caller) {
 		C next = at(caller.keys().getFirst(), 1);
@@ -123,7 +123,8 @@ public final class CallerQueues<C extends Contender.Caller> {
 				return null;
 			}
 		}
-		return (next != null && next.keys().equals(caller.keys())) ? next : null;
+		// it is queued for each of these keys, but may request further ones
+		return (next != null && next.keys().size() == caller.keys().size()) ? next : null;
 	}
 
 	public Optional<C> first(String key) {

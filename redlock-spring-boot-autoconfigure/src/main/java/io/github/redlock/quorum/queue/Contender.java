@@ -120,7 +120,8 @@ public final class Contender {
 				lastTrigger().mayBeFree().thenRun(() -> permit.reorder(arrival));
 			}
 			this.timer = this.quorum.loop()
-				.scheduleForCallerInTwoSteps(step(this::permitTimedOut), timeLeftOrCallTimeout(), this.quorum.nodeTimeout());
+				.scheduleForCallerInTwoSteps(step(this::permitTimedOut), timeLeftOrCallTimeout(),
+						this.quorum.nodeTimeout());
 		}
 		permit.granted().thenRun(step(() -> beginRound(permit)));
 	}
@@ -169,7 +170,8 @@ public final class Contender {
 	}
 
 	private Round newRound() {
-		return Round.create(this.quorum, newRequest(), this.policy.splitTimeout(timeLeftOrCallTimeout()), this.caller.timeLeft());
+		return Round.create(this.quorum, newRequest(), this.policy.splitTimeout(timeLeftOrCallTimeout()),
+				this.caller.timeLeft());
 	}
 
 	private LockRequest newRequest() {
@@ -358,6 +360,7 @@ public final class Contender {
 	 */
 	public interface Caller {
 
+		/** Return the keys, which are distinct. */
 		List<String> keys();
 
 		/** Return when the wait began, by the monotonic clock. */
