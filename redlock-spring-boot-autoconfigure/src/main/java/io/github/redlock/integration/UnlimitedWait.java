@@ -125,10 +125,9 @@ final class UnlimitedWait {
 	/**
 	 * Throw if further waiting is pointless. A probe asks for the same key without a wait
 	 * time. It queues behind the long request, so it does not ask the masters. If this
-	 * process holds the lock, the probe finds it busy. Otherwise, it gets the latest
-	 * result of whichever caller is first in the queue: the lock is busy, or there is no
-	 * quorum. If the long request has just ended, the probe may acquire the lock, and
-	 * releases it.
+	 * process holds the lock, the probe finds it busy. Otherwise, it reports why the
+	 * callers ahead have not acquired the lock, for example that there is no quorum. If
+	 * the long request has just failed, the probe may acquire the lock, and releases it.
 	 */
 	private void probe() {
 		try {

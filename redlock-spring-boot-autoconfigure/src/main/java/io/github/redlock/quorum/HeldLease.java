@@ -58,6 +58,7 @@ final class HeldLease implements Lease {
 	/** Only orders the set of held leases. */
 	private final long id = sequence.incrementAndGet();
 
+	/** In the caller's order. Messages to the masters use the order of the round. */
 	private final List<String> keys;
 
 	private final Quorum quorum;
@@ -75,7 +76,6 @@ final class HeldLease implements Lease {
 	/** Whoever removes an action after a loss runs it. */
 	private final Queue<Runnable> lossActions = new ConcurrentLinkedQueue<>();
 
-	/** Completes when the callbacks for a loss have run, or when this lease is closed. */
 	private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
 	private volatile QuorumObserver.Holding observation = QuorumObserver.Holding.NONE;

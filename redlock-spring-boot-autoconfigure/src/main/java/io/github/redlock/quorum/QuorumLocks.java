@@ -121,7 +121,7 @@ public final class QuorumLocks implements AutoCloseable {
 
 	/**
 	 * Acquire a lock without blocking a thread.
-	 * @param keys distinct keys, either all or none of which are locked
+	 * @param keys the keys, either all or none of which are locked
 	 * @return a future of the lease; cancelling or completing it cancels the acquisition
 	 * @throws IllegalArgumentException if {@code lease} exceeds the maximum lease
 	 */
@@ -143,7 +143,7 @@ public final class QuorumLocks implements AutoCloseable {
 
 	/**
 	 * Acquire a lock, and block the calling thread for up to the wait time.
-	 * @param keys distinct keys, either all or none of which are locked
+	 * @param keys the keys, either all or none of which are locked
 	 * @return a valid lease
 	 * @throws RedLockException if the lock cannot be acquired, or the thread is
 	 * interrupted

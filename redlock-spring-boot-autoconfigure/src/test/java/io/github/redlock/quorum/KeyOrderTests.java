@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import io.github.redlock.Lease;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -55,10 +56,22 @@ class KeyOrderTests {
 		assertThat(this.world.leftovers()).isEmpty();
 	}
 
+	@Test
+	void cancelledCallerPassesOnTheLockThatItsRoundWins() {
+		this.world.slowDownMaster(MOMENT.multipliedBy(10));
+		int requests = this.world.requests();
+		CompletableFuture<Lease> first = acquire(this.process, "a,b", PATIENT);
+		CompletableFuture<Lease> next = acquire(this.process, "b,a", PATIENT);
+		assertThat(first.cancel(false)).isTrue();
+		this.world.run(MOMENT.multipliedBy(50));
+		assertThat(next).isCompletedWithValueMatching(Lease::isValid);
+		assertThat(this.world.requests()).isEqualTo(requests + 1);
+	}
+
 	@ParameterizedTest
-	@ValueSource(strings = { "a", "b,c", "c,b,a" })
-	void doesNotPassTheLockOnToACallerWithOtherKeys(String keys) {
-		Lease holder = acquire(this.process, "a,b", PATIENT).join();
+	@CsvSource(delimiter = ' ', value = { "a,b a", "a,b b,c", "a,b c,b,a", "a,a a,b" })
+	void doesNotPassTheLockOnToACallerWithOtherKeys(String held, String keys) {
+		Lease holder = acquire(this.process, held, PATIENT).join();
 		String owner = this.world.holder("a");
 		CompletableFuture<Lease> next = acquire(this.process, keys, PATIENT);
 		release(holder);

@@ -124,7 +124,7 @@ public final class CallerQueues<C extends Contender.Caller> {
 			}
 		}
 		// it is queued for each of these keys, but may request further ones
-		return (next != null && next.keys().size() == caller.keys().size()) ? next : null;
+		return (next != null && Set.copyOf(caller.keys()).containsAll(next.keys())) ? next : null;
 	}
 
 	public Optional<C> first(String key) {

@@ -360,7 +360,6 @@ public final class Contender {
 	 */
 	public interface Caller {
 
-		/** Return the keys, which are distinct. */
 		List<String> keys();
 
 		/** Return when the wait began, by the monotonic clock. */

@@ -43,9 +43,10 @@
  * <li><b>Poll.</b> A retry without an announcement, although the lock is probably still
  * taken. In the limiter, it ranks as a new arrival.
  * <li><b>Batch.</b> The winner passes the lock on to its successor, the next caller for
- * the same keys. Each receives one of the fencing tokens that the round has allocated.
- * When the tokens or the time are used up ({@link io.github.redlock.quorum.round.Grant}),
- * the lock is released, and the next caller asks with a new ticket.
+ * the same keys, in any order. Each receives one of the fencing tokens that the round has
+ * allocated. When the tokens or the time are used up
+ * ({@link io.github.redlock.quorum.round.Grant}), the lock is released, and the next
+ * caller asks with a new ticket.
  * </ol>
  * <h2>Races and crashes</h2>
  * <ol start="9">
